@@ -1,3 +1,11 @@
+/**
+ * Decides from the reads of a set or list what became of each acknowledged element, in the terms of Jepsen's set-full:
+ *
+ *     add 1   read → [1]                survivors
+ *     add 1   read → []    read → [1]   stale: missing from a read, but present in a later one
+ *     add 1   read → [1]   read → []    lost
+ *     add 1                             neverRead: no read began after it, so it is not known to be kept
+ */
 import type { Operation } from '../../history/operation.ts';
 import { countBefore } from '../../../lib/sorted.ts';
 
@@ -8,10 +16,9 @@ export interface ElementReads {
   readonly last: Operation;
 }
 
-/** See the figures of `lost-writes`. */
+/** Only the logs of the nodes can give `undecided`. */
 export type ElementOutcome = 'survivors' | 'lost' | 'stale' | 'neverRead' | 'undecided';
 
-/** Decides for each element whether it was kept, lost or never read. */
 export class ElementOutcomes {
   readonly seen: ReadonlyMap<string, ElementReads>;
   readonly lastRead: Operation | null;
@@ -19,19 +26,20 @@ export class ElementOutcomes {
   /** By element: the starts of the reads that show it, in order. */
   readonly #shownAt = new Map<string, number[]>();
 
+  /** `copies`: the names of the elements that a read shows. */
   constructor(reads: readonly { readonly read: Operation; readonly copies: readonly string[] }[]) {
     const seen = new Map<string, ElementReads>();
     const byStart = reads.toSorted((a, b) => a.read.start - b.read.start);
     for (const { read, copies } of byStart) {
       for (const text of copies) {
-        const known = seen.get(text) ?? { first: read, last: read };
+        const soFar = seen.get(text) ?? { first: read, last: read };
         seen.set(text, {
-          first: read.end < known.first.end ? read : known.first,
-          last: read.end > known.last.end ? read : known.last,
+          first: read.end < soFar.first.end ? read : soFar.first,
+          last: read.end > soFar.last.end ? read : soFar.last,
         });
-        const instants = this.#shownAt.get(text);
-        if (instants === undefined) this.#shownAt.set(text, [read.start]);
-        else instants.push(read.start);
+        const starts = this.#shownAt.get(text);
+        if (starts === undefined) this.#shownAt.set(text, [read.start]);
+        else starts.push(read.start);
       }
     }
     this.seen = seen;
@@ -52,12 +60,13 @@ export class ElementOutcomes {
    * read shows it.
    */
   byAllReads(write: Operation, shown: ElementReads | undefined, element: string): ElementOutcome {
-    const known = Math.min(write.end, shown?.first.end ?? Infinity);
+    // The element is known to exist from its acknowledgement on, or from the end of a read that shows it.
+    const knownAt = Math.min(write.end, shown?.first.end ?? Infinity);
     const { lastRead } = this;
-    if (lastRead === null || (shown === undefined && lastRead.start < known)) return 'neverRead';
-    if (lastRead.start > Math.max(known, shown?.last.end ?? -1)) return 'lost';
-    const showing = countAfter(this.#shownAt.get(element) ?? [], known);
-    return showing < countAfter(this.#starts, known) ? 'stale' : 'survivors';
+    if (lastRead === null || (shown === undefined && lastRead.start < knownAt)) return 'neverRead';
+    if (lastRead.start > Math.max(knownAt, shown?.last.end ?? -1)) return 'lost';
+    const showingReads = countAfter(this.#shownAt.get(element) ?? [], knownAt);
+    return showingReads < countAfter(this.#starts, knownAt) ? 'stale' : 'survivors';
   }
 }
 

@@ -1,10 +1,17 @@
+/**
+ * Decides by positions in the replication log whether acknowledged writes were kept. Reads cannot show the loss of a
+ * write whose key was written again, but the logs can:
+ *
+ *     a write was acknowledged at 1@n1/12, and in each final log epoch 2 begins at index 11    the write is lost
+ *
+ * That needs a history which has the position of each write, and the final contents of the logs.
+ */
 import type { LogRecord, Operation } from '../../history/operation.ts';
 import { parsePosition, type Position } from '../../../replication/log/position.ts';
 import { survivalOf, type LogHistory, type Survival } from '../../../replication/log/survival.ts';
 import { parseShards } from '../../../replication/log/token.ts';
 import type { Subject } from '../subject.ts';
 
-/** Decides by log positions whether acknowledged writes were kept, even if their keys were written again later. */
 export interface LogPositions {
   survivalOf(write: Operation): Survival;
   /**
@@ -31,27 +38,30 @@ interface LoggedAt {
 export function logPositionsOf({ operations, steps, logs, nodes }: Subject): LogPositions | null {
   if (logs.length === 0) return null;
   const shards = new Map<string, ShardLogs>();
-  const loggedAts = new Map<Operation, LoggedAt>();
+  const byWrite = new Map<Operation, LoggedAt>();
   const counts = { kept: 0, lost: 0, undecided: 0 };
   for (const operation of operations) {
     const { id, outcome, at = '' } = operation;
     if (outcome !== 'ok' || steps[id]!.every(({ kind }) => kind === 'read')) continue;
-    const [[shard, positions] = []] = Object.entries(parseShards(at) ?? {});
+
+    // A write has one position, in one shard.
+    const [shard, positions] = Object.entries(parseShards(at) ?? {})[0] ?? [];
     const position = positions?.[0];
     if (shard === undefined || position === undefined) return null;
-    const seen = shards.get(shard) ?? shardLogs(logs, shard);
-    shards.set(shard, seen);
-    const survival = survivalOf(position, [...seen.values()], seen.size >= nodes.length);
+
+    const logsOfShard = shards.get(shard) ?? shardLogs(logs, shard);
+    shards.set(shard, logsOfShard);
+    const survival = survivalOf(position, [...logsOfShard.values()], logsOfShard.size >= nodes.length);
     counts[survival] += 1;
-    loggedAts.set(operation, { position, logs: seen, survival });
+    byWrite.set(operation, { position, logs: logsOfShard, survival });
   }
   return {
     counts,
-    silent: nodes.filter((node) => !logs.some((one) => one.node === node && one.log !== null)),
-    survivalOf: (write) => loggedAts.get(write)!.survival,
+    silent: nodes.filter((node) => !logs.some((record) => record.node === node && record.log !== null)),
+    survivalOf: (write) => byWrite.get(write)!.survival,
     mustShow(read, write) {
-      const { logs: seen, position } = loggedAts.get(write)!;
-      const log = read.node === null ? undefined : seen.get(read.node);
+      const { logs: logsOfShard, position } = byWrite.get(write)!;
+      const log = read.node === null ? undefined : logsOfShard.get(read.node);
       return log !== undefined && read.start > write.end && survivalOf(position, [log], false) === 'kept';
     },
   };
@@ -59,8 +69,8 @@ export function logPositionsOf({ operations, steps, logs, nodes }: Subject): Log
 
 function shardLogs(records: readonly LogRecord[], shard: string): ShardLogs {
   return new Map(
-    records.flatMap(({ node, shard: one, log }) => {
-      const history = String(one) === shard && log !== null ? historyOf(log) : null;
+    records.flatMap(({ node, shard: recordShard, log }) => {
+      const history = String(recordShard) === shard && log !== null ? historyOf(log) : null;
       return history === null ? [] : [[node, history] as const];
     }),
   );

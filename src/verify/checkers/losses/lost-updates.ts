@@ -1,3 +1,10 @@
+/**
+ * Lost updates: two operations read the same version of a key and both change it, so one change overwrites the other.
+ *
+ *     write x=0   cas x 0=>1   cas x 0=>2    violated: both found 0, which was written only once
+ *
+ * A counter has lost an update if a read shows less than the sum of the additions that were acknowledged before it.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
 import { formatValue, type Value } from '../../history/value.ts';
@@ -26,7 +33,7 @@ export const lostUpdates: Checker = {
   },
 };
 
-/** Each source of a value allows one update of it. A list only grows, so equal lists are the same version. */
+/** Each write of a value (a source) allows one update of it. A list only grows, so equal lists are the same version. */
 function checkUpdates(subject: Subject): Finding {
   const versions = valueVersionsOf(subject);
   const isList = subject.kind === 'list';
@@ -38,21 +45,26 @@ function checkUpdates(subject: Subject): Finding {
       seen += 1;
       const { key } = step;
       const value: Value = isList ? elementsOf(step.value) : shownBy(step)!;
-      const updates = entry(
-        entry(updaters, key, () => new Map<string, Operation[]>()),
-        formatValue(value),
-        () => [],
-      );
-      if (updates.push(operation) === 1) continue;
+      const byValue = entry(updaters, key, () => new Map<string, Operation[]>());
+      const updates = entry(byValue, formatValue(value), () => []);
+      updates.push(operation);
+      if (updates.length === 1) continue;
       if (isList)
         return describeLoss(updates, `the list${ofKey(key)} with ${elementsOf(value).length} elements`, []);
-      // An update that writes the same value again is a source only for others, and not for those that had ended.
-      const ended = countBefore(updates.length, (i) => updates[i]!.end > operation.start);
-      const ofOthers = versions.of(key, value, operation, step);
-      if (ended >= ofOthers.count)
-        return describeLoss([...updates.slice(0, ended), operation], keyIs(key, value), ofOthers.writers);
-      const all = versions.of(key, value, operation);
-      if (updates.length > all.count) return describeLoss(updates, keyIs(key, value), all.writers);
+
+      // An update that writes the same value again is a source too, but not for itself or for the updates that had ended.
+      const endedCount = countBefore(updates.length, (i) => updates[i]!.end > operation.start);
+      const withoutOwnWrite = versions.of(key, value, operation, step);
+      if (endedCount >= withoutOwnWrite.count)
+        return describeLoss(
+          [...updates.slice(0, endedCount), operation],
+          keyIs(key, value),
+          withoutOwnWrite.writers,
+        );
+
+      const withOwnWrite = versions.of(key, value, operation);
+      if (updates.length > withOwnWrite.count)
+        return describeLoss(updates, keyIs(key, value), withOwnWrite.writers);
     }
   }
   return { verdict: 'valid', seen };
@@ -60,8 +72,8 @@ function checkUpdates(subject: Subject): Finding {
 
 /** For each key that an operation first read and then changed, the step that read it. */
 function findUpdated(steps: readonly KeyStep[]): readonly KeyStep[] {
-  return [...Map.groupBy(steps, ({ key }) => key).values()].flatMap((own) =>
-    shownBy(own[0]!) !== undefined && own.some(({ kind }) => kind !== 'read') ? [own[0]!] : [],
+  return [...Map.groupBy(steps, ({ key }) => key).values()].flatMap((keySteps) =>
+    shownBy(keySteps[0]!) !== undefined && keySteps.some(({ kind }) => kind !== 'read') ? [keySteps[0]!] : [],
   );
 }
 
@@ -76,8 +88,8 @@ function describeLoss(updates: readonly Operation[], found: string, writers: rea
 
 function checkCounters(subject: Subject): Finding {
   let seen = 0;
-  for (const [key, taken] of byKey(subject)) {
-    const { found, compared } = sumContradiction(key, taken, subject.initial);
+  for (const [key, counterSteps] of byKey(subject)) {
+    const { found, compared } = sumContradiction(key, counterSteps, subject.initial);
     if (found !== null) return violated(found.anomaly, found.why, found.operations);
     seen += compared;
   }

@@ -1,3 +1,12 @@
+/**
+ * Counts the lost writes of one register, for the claim `lost-writes`.
+ *
+ *     write x=1   write x=2   final read x → 1    2 is lost, because the key ends with an older value
+ *     write x=1   write x=2   final read x → 2    nothing is known to be lost: 1 counts as `overwritten`
+ *
+ * The second history could hide the loss of 1, which only the logs of the nodes can show. In a multi-value register, the
+ * final reads must also show each acknowledged value that no write may have replaced.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
 import { nameAlike, violated, type Finding } from '../checker.ts';
@@ -8,7 +17,7 @@ import type { Subject, TakenStep } from '../subject.ts';
 import { valueVersionsOf, type ValueVersions, type ValueVersion } from '../values/versions.ts';
 import { keyIs, describeOperation } from '../words.ts';
 
-/** The figures of registers, whose values are overwritten. */
+/** The figures of registers. `neverRead`: no read shows how the key ended. `undecided`: the logs cannot tell. */
 export const zeroOfRegister = { total: 0, acknowledged: 0, lost: 0, neverRead: 0, undecided: 0 };
 
 export interface WriteTally extends Missing {
@@ -17,7 +26,7 @@ export interface WriteTally extends Missing {
 
 export type TallyCounts = typeof zeroOfRegister & Readonly<Record<string, number>>;
 
-interface Known {
+interface TallyContext {
   readonly versions: ValueVersions;
   readonly logPositions: LogPositions | null;
   /** Only multi-value registers have it. */
@@ -29,54 +38,58 @@ interface Known {
 export function createRegisterTally(
   subject: Subject,
   logPositions: LogPositions | null,
-): (key: string, taken: readonly TakenStep[]) => WriteTally {
+): (key: string, keySteps: readonly TakenStep[]) => WriteTally {
   const replacements = subject.kind === 'multi-value-register' ? new Replacements(subject) : null;
   const deletions = new Deletions(subject);
-  const known = { versions: valueVersionsOf(subject), logPositions, replacements, deletions };
-  return (key, taken) => registerTally(key, taken, subject, known);
+  const context = { versions: valueVersionsOf(subject), logPositions, replacements, deletions };
+  return (key, keySteps) => registerTally(key, keySteps, subject, context);
 }
 
 function registerTally(
   key: string,
-  taken: readonly TakenStep[],
+  keySteps: readonly TakenStep[],
   { marksFinal }: Subject,
-  known: Known,
+  context: TallyContext,
 ): WriteTally {
-  const { logPositions } = known;
-  const writes = taken.filter(({ step }) => step.kind !== 'read').map(({ operation }) => operation);
+  const { logPositions } = context;
+  const writes = keySteps.filter(({ step }) => step.kind !== 'read').map(({ operation }) => operation);
   const acknowledged = writes.filter(({ outcome }) => outcome === 'ok');
-  const reads = taken.filter(({ step }) => step.kind === 'read');
+  const reads = keySteps.filter(({ step }) => step.kind === 'read');
   const lastEnd = acknowledged.reduce((last, { end }) => Math.max(last, end), -1);
-  const ends = reads.filter(({ operation }) =>
+  const lastReads = reads.filter(({ operation }) =>
     marksFinal || logPositions !== null ? operation.final : operation.start > lastEnd,
   );
-  const older = findMissingWrites(key, ends, acknowledged, known);
+
+  const byReads = findMissingWrites(key, lastReads, acknowledged, context);
   const survivals = acknowledged.map((write) => logPositions?.survivalOf(write) ?? null);
-  const gone = acknowledged.filter((_, i) => survivals[i] === 'lost');
-  const lost = new Set([...gone, ...(older?.lost ?? [])]);
+  const lostByLogs = acknowledged.filter((_, i) => survivals[i] === 'lost');
+  const lost = new Set([...lostByLogs, ...(byReads?.lost ?? [])]);
+
   // Without logs, a write that was lost and then overwritten looks like one that was only overwritten.
-  const isBlind = logPositions === null && known.replacements === null && older !== null;
-  const last = new Set(ends.map(({ step }) => formatValue(step.value)));
-  const shown = taken.findLast(
-    ({ step }) => step.kind !== 'read' && last.has(formatValue(step.value)),
-  )?.operation;
-  const overwritten = isBlind
-    ? acknowledged.filter((write) => write !== shown && !lost.has(write)).length
-    : 0;
+  let overwritten = 0;
+  if (logPositions === null && context.replacements === null && byReads !== null) {
+    const lastValues = new Set(lastReads.map(({ step }) => formatValue(step.value)));
+    const shown = keySteps.findLast(
+      ({ step }) => step.kind !== 'read' && lastValues.has(formatValue(step.value)),
+    );
+    overwritten = acknowledged.filter((write) => write !== shown?.operation && !lost.has(write)).length;
+  }
+
   const figures = {
     total: writes.length,
     acknowledged: acknowledged.length,
     lost: lost.size,
-    neverRead: older === null && logPositions === null ? acknowledged.length : 0,
+    neverRead: byReads === null && logPositions === null ? acknowledged.length : 0,
     undecided: acknowledged.filter((write, i) => survivals[i] === 'undecided' && !lost.has(write)).length,
     ...(overwritten > 0 && { overwritten }),
   };
-  const [first] = gone;
+  const [firstLost] = lostByLogs;
   return {
     figures,
     lost: [...lost],
-    judged: older?.judged ?? acknowledged.length,
-    finding: first === undefined ? (older?.finding ?? null) : describeLostPosition(first, logPositions!),
+    judged: byReads?.judged ?? acknowledged.length,
+    finding:
+      firstLost === undefined ? (byReads?.finding ?? null) : describeLostPosition(firstLost, logPositions!),
   };
 }
 
@@ -94,40 +107,44 @@ interface Missing {
  */
 function findMissingWrites(
   key: string,
-  ends: readonly TakenStep[],
+  lastReads: readonly TakenStep[],
   acknowledged: readonly Operation[],
-  { versions, logPositions, replacements, deletions }: Known,
+  { versions, logPositions, replacements, deletions }: TallyContext,
 ): Missing | null {
   if (acknowledged.length === 0) return { lost: [], judged: 0, finding: null };
-  const reads = ends
+  const reads = lastReads
     .map(({ operation, step }) => ({ operation, version: versions.of(key, step.value, operation, step) }))
     .toSorted((a, b) => b.version.until - a.version.until);
-  const [last] = reads;
-  if (last === undefined) return null;
-  const { operation, version } = last;
-  const shown = new Set(ends.flatMap(({ step }) => valuesIn(step.value).map(formatValue)));
+  const [newest] = reads;
+  if (newest === undefined) return null;
+  const { operation, version } = newest;
+  const shown = new Set(lastReads.flatMap(({ step }) => valuesIn(step.value).map(formatValue)));
+
   /** Null: the loss of this write would not show. */
   const isMissing = (write: Operation): boolean | null => {
-    const isOld = deletions.isBehind(version, operation, write);
-    const isOldInAll =
-      isOld === true && reads.every((read) => deletions.isBehind(read.version, read.operation, write));
-    if (replacements?.from(write) === Infinity) return isOldInAll || !shown.has(formatValue(write.input));
+    const isOlder = deletions.isBehind(version, operation, write);
+    if (isOlder === true && reads.every((read) => deletions.isBehind(read.version, read.operation, write)))
+      return true;
+    const hasToStay = replacements?.from(write) === Infinity;
+    if (hasToStay) return !shown.has(formatValue(write.input));
     const mayBeReplaced = replacements !== null && write.input !== null;
-    return isOldInAll || (isOld === null || mayBeReplaced ? null : false);
+    return isOlder === null || mayBeReplaced ? null : false;
   };
-  const judged = acknowledged
-    .filter(
-      (write) =>
-        write.end < operation.start && (logPositions === null || logPositions.mustShow(operation, write)),
-    )
-    .map((write) => ({ write, isMissing: isMissing(write) }));
-  const lost = judged.flatMap((one) => (one.isMissing === true ? [one.write] : []));
-  // If each value may have been replaced by another one, these reads still have to show one of them.
-  const hasOne = acknowledged.some((write) => deletions.isBehind(version, operation, write) !== null);
-  const count = Math.max(judged.filter((one) => one.isMissing !== null).length, hasOne ? 1 : 0);
-  const [first] = lost;
-  const finding = first === undefined ? null : describeMissing(first, last);
-  return { lost, judged: replacements === null ? acknowledged.length : count, finding };
+
+  const lost: Operation[] = [];
+  let judgedCount = 0;
+  for (const write of acknowledged) {
+    if (write.end >= operation.start || logPositions?.mustShow(operation, write) === false) continue;
+    const result = isMissing(write);
+    if (result !== null) judgedCount += 1;
+    if (result === true) lost.push(write);
+  }
+
+  const finding = lost.length === 0 ? null : describeMissing(lost[0]!, newest);
+  if (replacements === null) return { lost, judged: acknowledged.length, finding };
+  // Even if each sibling may have been replaced by another one, these reads still have to show one of them.
+  const mustShowOne = acknowledged.some((write) => deletions.isBehind(version, operation, write) !== null);
+  return { lost, judged: Math.max(judgedCount, mustShowOne ? 1 : 0), finding };
 }
 
 function describeMissing(

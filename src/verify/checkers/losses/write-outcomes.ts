@@ -1,6 +1,11 @@
 /**
- * Reads cannot show each loss: a later write hides it, or a failover follows the last read. So the verdict of `lost-writes` on a
- * history of a single leader also takes what the running cluster knows. Without that, such a doubt makes it `unknown`.
+ * Adds what a running single-leader cluster knows (`replab lost`) to the verdict of `lost-writes`, because reads cannot
+ * show each loss:
+ *
+ *     write x=1   (a failover loses it)   write x=2   read x → 2
+ *
+ * The reads are in order, but the cluster's logs show that 1 was lost, so the claim is violated. If neither the cluster
+ * nor logs in the history can rule out such a loss, the verdict is `unknown`.
  */
 import type { History, WriteOutcomes } from '../../history/operation.ts';
 import { unknown, type Checker, type Finding } from '../checker.ts';
@@ -30,7 +35,7 @@ export function addWriteOutcomes<One extends Checker>(
   return checkers.map((one) => (one.name === lostWrites.name ? { ...one, check } : one));
 }
 
-/** The promises to a load end with it. */
+/** The promises to a load end with the load. So writes that the cluster has lost only afterwards break no promise. */
 export function excuseLaterLoss(
   { name }: Checker,
   promise: Promised | null,
@@ -55,18 +60,23 @@ function joinOutcomes(
     return finding.verdict === 'valid' && mayHideLoss(finding, subject, history)
       ? withFigures(unknown(needsCluster))
       : finding;
-  const [lostLines, undecidedLines] = [new Set(outcomes.lost), new Set(outcomes.undecided)];
+
+  const lostLines = new Set(outcomes.lost);
   const gone = subject.operations.filter(({ line }) => lostLines.has(line));
   if (gone.length > 0) {
     const why = `${describeOperation(gone[0]!)} was acknowledged, and the cluster has gone on without it`;
     const witness = { anomaly: 'lost write', why: [why], operations: [gone[0]!] };
-    const shown: Violation = finding.verdict === 'violated' ? finding : { verdict: 'violated', witness };
-    const lost = [...new Set([...gone, ...(shown.lost ?? [])])].toSorted((a, b) => a.end - b.end);
-    return withFigures({ ...shown, lost }, { lost: lost.length });
+    const violation: Violation = finding.verdict === 'violated' ? finding : { verdict: 'violated', witness };
+    const lost = [...new Set([...gone, ...(violation.lost ?? [])])].toSorted((a, b) => a.end - b.end);
+    return withFigures({ ...violation, lost }, { lost: lost.length });
   }
+
+  // The cluster knows of no loss.
   if (finding.verdict === 'violated') return mayBeStale(finding, subject) ? unknown(readElsewhere) : finding;
   if (finding.verdict === 'unknown') return finding;
   if (outcomes.doubt !== null) return withFigures(unknown(outcomes.doubt));
+
+  const undecidedLines = new Set(outcomes.undecided);
   const undecided = subject.operations.filter(({ line }) => undecidedLines.has(line)).length;
   const reason = `the leader may lack ${undecided} of the acknowledged writes (\`replab lost\` lists them as undecided)`;
   return undecided > 0 ? withFigures(unknown(reason), { undecided }) : finding;
@@ -77,14 +87,15 @@ const needsCluster =
 const readElsewhere =
   'the last read lacks a write, but it may only be stale, because another node took the write; `replab lost` compares with the leader';
 
+/** Whether the history is of a single leader that may have lost a write, and has neither logs nor reads that would show it. */
 function mayHideLoss({ figures }: Finding, { logs, marksFinal }: Subject, history: History): boolean {
   const { life: incarnation, siblings, dropsWrites } = history.header;
   const hasOneLeader = incarnation !== undefined && siblings !== true && dropsWrites !== true;
-  const isBlind = logs.length === 0 && (!marksFinal || (figures?.['overwritten'] ?? 0) > 0);
-  return hasOneLeader && isBlind && mayHaveUpheaval(history);
+  const cannotShowLoss = logs.length === 0 && (!marksFinal || (figures?.['overwritten'] ?? 0) > 0);
+  return hasOneLeader && cannotShowLoss && mayHaveUpheaval(history);
 }
 
-/** A single command reads at any node, and at any time. */
+/** Whether the read that lacks a write may only be stale. Outside a load, a user reads at any node and at any time. */
 function mayBeStale({ lost, witness }: Violation, { logs, marksFinal }: Subject): boolean {
   const read = witness.operations.findLast(({ f }) => f === 'read');
   return !marksFinal && logs.length === 0 && lost?.every(({ node }) => node !== read?.node) === true;
