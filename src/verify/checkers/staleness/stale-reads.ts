@@ -1,7 +1,13 @@
 /**
- * The judge of stale reads for the picture, the page and the slide. The checker `staleness` finds the reads, so that a
- * screen and `check` count the same. This file adds what a reader needs: a write that each read missed, and a name for
- * the way in which its client could notice that.
+ * Names each stale read of a history by the way in which its client could notice it, for `watch`, labs, pages and
+ * slides:
+ *
+ *     ann: write x=2, read x → 1                         misses own write
+ *     bob: read x → 2, read x → 1                        back in time
+ *     bob: read y → 1 (written after x=2), read x → 1    wrong order
+ *     bob: read x → 1, after x=2 was acknowledged        stale read
+ *
+ * The checker `staleness` finds the reads, so that a screen and `check` count the same.
  */
 import { findBoundary } from '../../../lib/sorted.ts';
 import { parsePosition, sameEpoch } from '../../../replication/log/position.ts';
@@ -43,15 +49,17 @@ export function findStaleReads(
 ): readonly StaleRead[] | null {
   const operations = countersAsRegisters(history.operations);
   if (operations.length === 0 && history.operations.length > 0) return null;
-  const model = kinds.find((one) => one === history.header.model);
+
+  const model = kinds.find((kind) => kind === history.header.model);
   const judged = partsOf(withOperations(history, operations), model === undefined ? {} : { kind: model })
     .parts.filter(({ subject }) => reasonNotApplicable(staleness, subject) === null)
     .map(({ subject }) => judgeReads(subject, outOfTime));
   if (judged.length === 0 || judged.includes(null)) return null;
+
   const stale = judged.flatMap((reads) => reads!.filter(isStaleForClient));
   if (stale.length === 0) return [];
   // Checkers work on copies, and callers compare operations by identity.
-  const originals = new Map(history.operations.map((one) => [identify(one), one]));
+  const originals = new Map(history.operations.map((operation) => [identify(operation), operation]));
   const classify = createClassifier(history.operations, isLost);
   return stale.map(({ read, first }) =>
     classify(originals.get(identify(read))!, originals.get(identify(first!))!),
@@ -72,17 +80,18 @@ function countersAsRegisters(operations: readonly Operation[]): readonly Operati
   const hasLog = happened.some(({ readAt }) => readAt !== undefined);
   const writes = happened.filter(({ f }) => f !== 'read');
   const unjudged = new Set<string | null>();
-  for (const [key, own] of Map.groupBy(writes, (one) => one.key)) {
-    const isOrdered = hasLog || own.every(({ node }) => node === own[0]!.node);
-    if (own.some(({ f, result }) => f === 'edit' || (f === 'incr' && (result === undefined || !isOrdered))))
-      unjudged.add(key);
+  for (const [key, keyWrites] of Map.groupBy(writes, (write) => write.key)) {
+    const isOrdered = hasLog || keyWrites.every(({ node }) => node === keyWrites[0]!.node);
+    const isUnjudged = ({ f, result }: Operation): boolean =>
+      f === 'edit' || (f === 'incr' && (result === undefined || !isOrdered));
+    if (keyWrites.some(isUnjudged)) unjudged.add(key);
   }
   return operations.filter(({ key }) => !unjudged.has(key)).map(asRegisterOperation);
 }
 
-function asRegisterOperation(one: Operation): Operation {
-  if (one.f !== 'incr' || one.result === undefined) return one;
-  return { ...one, f: 'write', input: Number(one.result), output: Number(one.result) };
+function asRegisterOperation(operation: Operation): Operation {
+  if (operation.f !== 'incr' || operation.result === undefined) return operation;
+  return { ...operation, f: 'write', input: Number(operation.result), output: Number(operation.result) };
 }
 
 /** Returns a function that names a stale read, from the first write that it missed. */
@@ -90,7 +99,8 @@ function createClassifier(
   operations: readonly Operation[],
   isLost: IsLost,
 ): (read: Operation, first: Operation) => StaleRead {
-  const reads = Map.groupBy(
+  // Only a client with a name has a session in which it could notice anything.
+  const readsBySession = Map.groupBy(
     operations.filter(
       ({ f, outcome, final, session, process }) =>
         f === 'read' && outcome === 'ok' && !final && session !== String(process),
@@ -98,34 +108,42 @@ function createClassifier(
     ({ session }) => session,
   );
   const writes = operations.filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
-  const kept = writes.filter((one) => one.outcome === 'ok' && !isLost(one));
-  const byKey = Map.groupBy(kept, ({ key }) => key);
-  const byAuthor = Map.groupBy(kept, ({ key, session }) => formatValue([key, session]));
+  const surviving = writes.filter((write) => write.outcome === 'ok' && !isLost(write));
+  const byKey = Map.groupBy(surviving, ({ key }) => key);
+  const byAuthor = Map.groupBy(surviving, ({ key, session }) => formatValue([key, session]));
   const appends = Map.groupBy(
     writes.filter(({ f }) => f === 'append'),
     ({ key, input }) => formatValue([key, input]),
   );
+
   const hasPassed = createPassedTest(writes);
   return (read, first) => {
     /** A read that lacks a write also lacks each later one, unless it shows that. */
     const isMissedToo = (write: Operation | undefined): write is Operation =>
       write !== undefined && precedes(first, write) && precedes(write, read) && !showsWrite(read, write);
+
+    // If the first missed write was lost, the next one explains the read better.
     const ofKey = byKey.get(read.key) ?? [];
-    const next = ofKey[findBoundary(ofKey, (one) => !precedes(first, one))];
+    const next = ofKey[findBoundary(ofKey, (other) => !precedes(first, other))];
     const missed = isLost(first) && isMissedToo(next) ? next : first;
-    const own = reads.get(read.session);
+
+    const sessionReads = readsBySession.get(read.session);
     // A list does not show which of two equal elements it lacks.
     const isAmbiguous = (appends.get(formatValue([missed.key, missed.input]))?.length ?? 0) > 1;
-    if (own === undefined || isAmbiguous) return { kind: 'plain', read, missed };
+    if (sessionReads === undefined || isAmbiguous) return { kind: 'plain', read, missed };
+
+    // Has the client made a write that the read misses?
     if (missed.session === read.session) return { kind: 'own', read, missed };
-    const written = byAuthor.get(formatValue([read.key, read.session])) ?? [];
-    const last = written[findBoundary(written, (one) => precedes(one, read)) - 1];
-    if (isMissedToo(last)) return { kind: 'own', read, missed: last };
-    const end = findBoundary(own, ({ start }) => start < read.start);
-    const ahead = own
-      .slice(Math.max(0, end - maxEarlier), end)
-      .filter((one) => precedes(one, read) && hasPassed(one, missed));
-    const before = ahead.findLast(({ key }) => key === read.key) ?? ahead.at(-1);
+    const ownWrites = byAuthor.get(formatValue([read.key, read.session])) ?? [];
+    const lastOwnWrite = ownWrites[findBoundary(ownWrites, (other) => precedes(other, read)) - 1];
+    if (isMissedToo(lastOwnWrite)) return { kind: 'own', read, missed: lastOwnWrite };
+
+    // Has an earlier read of the client shown the missed write, or a later one?
+    const readIndex = findBoundary(sessionReads, ({ start }) => start < read.start);
+    const newerReads = sessionReads
+      .slice(Math.max(0, readIndex - maxEarlier), readIndex)
+      .filter((other) => precedes(other, read) && hasPassed(other, missed));
+    const before = newerReads.findLast(({ key }) => key === read.key) ?? newerReads.at(-1);
     if (before === undefined) return { kind: 'plain', read, missed };
     return { kind: before.key === read.key ? 'back' : 'order', read, missed, before };
   };
@@ -142,13 +160,14 @@ function createPassedTest(writes: readonly Operation[]): (read: Operation, misse
     if (isList(read.output)) return showsWrite(read, missed);
     const isNewer = (write: Operation): boolean => write === missed || precedes(missed, write);
     return (read.output === null ? [null] : valuesIn(read.output)).some((value) => {
-      const sources = (byValue.get(formatValue([read.key, value])) ?? []).filter(
-        (one) => !precedes(read, one),
-      );
+      const writesOfValue = byValue.get(formatValue([read.key, value])) ?? [];
+      const sources = writesOfValue.filter((write) => !precedes(read, write));
       if (value !== null && sources.length > 0 && sources.every(isNewer)) return true;
-      return sources.some(
-        (one) => isNewer(one) && (hasApplied(read, one) || (one.node === read.node && precedes(one, read))),
-      );
+
+      // The read may show an older write or the initial value, so its node must be known to have had a newer write.
+      const wasAtNode = (write: Operation): boolean =>
+        hasApplied(read, write) || (write.node === read.node && precedes(write, read));
+      return sources.some((write) => isNewer(write) && wasAtNode(write));
     });
   };
 }
@@ -171,7 +190,10 @@ export function countEntriesAhead(read: Operation, write: Operation): number | n
   return readAt && writeAt && sameEpoch(readAt.epoch, writeAt.epoch) ? readAt.index - writeAt.index : null;
 }
 
-/** True if a typed read can miss this operation of a load. An addition to a set writes another key than its history names. */
+/**
+ * Whether a read that a user types can miss this operation of a load. An addition to a set writes another key than its
+ * history names.
+ */
 export function mayBeMissed(f: string): boolean {
   return f !== 'read' && f !== 'add';
 }

@@ -1,3 +1,12 @@
+/**
+ * Counts the acknowledged writes that each read has missed.
+ *
+ *     write x=1   write x=2   write x=3   read x → 1    stale: it misses 2 writes
+ *
+ * The counts are lower bounds, because a write that is concurrent with the one that was read never counts. Only a
+ * multi-value register has to show such a write too, or a value that may have replaced it. The figures count every stale
+ * read, and the witness is the worst.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
@@ -33,13 +42,15 @@ export const staleness: Checker = {
     const judgedReads = judgeReads(subject, outOfTime);
     if (judgedReads === null) return unknown(timeIsUp);
     const figures = { ...figuresOf(judgedReads), ...countSiblings(subject) };
+
     let worst: JudgedRead | null = null;
-    for (const one of judgedReads) if (one.missed > (worst?.missed ?? 0)) worst = one;
+    for (const judged of judgedReads) if (judged.missed > (worst?.missed ?? 0)) worst = judged;
     if (worst === null) return { verdict: 'valid', seen: judgedReads.length, figures };
+
     const { read, missed, first, ms } = worst;
     const age = ms === null ? '' : `, the first of them for ${Math.round(ms)} ms`;
-    const words = `${describeOperation(read)} missed ${missed === 1 ? 'a write' : `${missed} writes`} acknowledged before it began${age}: ${describeOperation(first!)}`;
-    return { ...violated('stale read', [words], [first!, read, ...findPremises(subject, worst)]), figures };
+    const why = `${describeOperation(read)} missed ${missed === 1 ? 'a write' : `${missed} writes`} acknowledged before it began${age}: ${describeOperation(first!)}`;
+    return { ...violated('stale read', [why], [first!, read, ...findPremises(subject, worst)]), figures };
   },
 };
 
@@ -87,8 +98,9 @@ function judgedRead(read: Operation, step: KeyStep, missed: number, first: Opera
 }
 
 /**
- * Checks registers key by key, in real time. The counts are lower bounds, because concurrent writes never count. Only a
- * multi-value register has to show these too, or values that may have replaced them.
+ * Checks registers key by key, in real time. The writes of a key are in chains: one for each session if there are
+ * siblings, and otherwise only one. A read has missed each acknowledged write that began after its value's horizon in
+ * the write's chain.
  */
 function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
   const versions = valueVersionsOf(subject);
@@ -99,33 +111,45 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
   for (const [key, reads] of readsByKey(subject)) {
     const byEnd = versions.acknowledged(key).toSorted((a, b) => a.end - b.end);
     const chains = Map.groupBy(byEnd, (write) => ancestry.chainOf(key, write));
-    const ended = new Map(
-      [...chains].map(([chain, own]) => [chain, new Tree(own.map(({ start }) => start))]),
+    // By chain: the starts of the writes that have ended so far, each labelled with its index in `byEnd`.
+    const endedWrites = new Map(
+      [...chains].map(([chain, writes]) => [chain, new FenwickTree(writes.map(({ start }) => start))]),
     );
-    let next = 0;
+    let endedCount = 0;
+
     for (const { operation, step, value } of reads.toSorted(
       (a, b) => a.operation.start - b.operation.start,
     )) {
       if (outOfTime()) return null;
-      for (; next < byEnd.length && byEnd[next]!.end < operation.start; next += 1) {
-        ended.get(ancestry.chainOf(key, byEnd[next]!))!.add(byEnd[next]!.start, next);
+      while (endedCount < byEnd.length && byEnd[endedCount]!.end < operation.start) {
+        const write = byEnd[endedCount]!;
+        endedWrites.get(ancestry.chainOf(key, write))!.add(write.start, endedCount);
+        endedCount += 1;
       }
-      if (next === 0) continue;
+      if (endedCount === 0) continue;
+
       const version = versions.of(key, value, operation, step);
       if (deletions.has(key)) {
-        const due = byEnd.slice(0, next);
-        const judged = judgeAfterDeletions({ operation, step, version }, due, deletions, replacements!);
+        const acknowledged = byEnd.slice(0, endedCount);
+        const judged = judgeAfterDeletions(
+          { operation, step, version },
+          acknowledged,
+          deletions,
+          replacements!,
+        );
         if (judged !== null) judgedReads.push(judged);
         continue;
       }
+
       const horizons = ancestry.horizonsOf(version, operation);
-      let [missed, first] = [0, Infinity];
-      for (const [chain, tree] of ended) {
+      let missed = 0;
+      let firstIndex = Infinity;
+      for (const [chain, tree] of endedWrites) {
         const { count, min } = tree.after(horizons[chain]!);
         missed += count;
-        first = Math.min(first, min);
+        firstIndex = Math.min(firstIndex, min);
       }
-      judgedReads.push(judgedRead(operation, step, missed, missed === 0 ? null : byEnd[first]!));
+      judgedReads.push(judgedRead(operation, step, missed, missed === 0 ? null : byEnd[firstIndex]!));
     }
   }
   return judgedReads;
@@ -137,12 +161,12 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
  */
 function judgeAfterDeletions(
   { operation, step, version }: TakenStep & { readonly version: ValueVersion },
-  due: readonly Operation[],
+  acknowledged: readonly Operation[],
   deletions: Deletions,
   replacements: Replacements,
 ): JudgedRead | null {
   const shown = new Set(valuesIn(version.value).map(formatValue));
-  const judged = due.flatMap((write) => {
+  const judged = acknowledged.flatMap((write) => {
     const isBehind = deletions.isBehind(version, operation, write, true);
     const hasToStay = replacements.from(write) > operation.end;
     if (isBehind === null && !hasToStay) return [];
@@ -159,19 +183,21 @@ function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly Judg
   for (const [key, reads] of readsByKey(subject)) {
     const writes = [...new Set(versions.acknowledged(key))].toSorted((a, b) => a.end - b.end);
     const nextCopy = countCopies(subject.kind);
+    // For each write, the elements that it added. The second 7 in a list has another name than the first.
     const added = writes.map(({ id }) =>
       subject.steps[id]!.flatMap((step) =>
         step.key === key && step.kind !== 'read' ? [nextCopy(step.value)] : [],
       ),
     );
+
     for (const { operation, step, value } of reads) {
       if (outOfTime()) return null;
-      const due = countBefore(writes.length, (i) => writes[i]!.end >= operation.start);
-      if (due === 0) continue;
+      const endedCount = countBefore(writes.length, (i) => writes[i]!.end >= operation.start);
+      if (endedCount === 0) continue;
       const shown = copiesIn(value, subject.kind);
       let missed = 0;
       let first: Operation | null = null;
-      for (let i = 0; i < due; i += 1) {
+      for (let i = 0; i < endedCount; i += 1) {
         if (added[i]!.every((text) => shown.has(text))) continue;
         missed += 1;
         first ??= writes[i]!;
@@ -194,23 +220,24 @@ function readsByKey({ operations, steps }: Subject) {
 }
 
 /**
- * `versionsMax` is k. `staleMs…` is t: for reads that missed writes, the time since the first of these was
- * acknowledged. `visibleMs` is the longest of these times: how long it took until all later reads saw every write.
+ * `versionsMax`: the most writes that one read missed (k in the literature). The age of a stale read is the time since
+ * its first missed write was acknowledged (t). `visibleMs` is the greatest age: how long it took until all later reads
+ * saw every write.
  */
 function figuresOf(judgedReads: readonly JudgedRead[]): Figures {
   const stale = judgedReads.filter(isStaleForClient);
   const staleFinal = judgedReads.filter(({ read, missed }) => read.final && missed > 0).length;
   const ages = stale.flatMap(({ ms }) => (ms === null ? [] : [ms])).toSorted((a, b) => a - b);
-  const at = (share: number): number | null => ages[Math.ceil(ages.length * share) - 1] ?? null;
+  const quantile = (share: number): number | null => ages[Math.ceil(ages.length * share) - 1] ?? null;
   const timed = judgedReads.some(({ read }) => read.startMs !== null);
   return {
     reads: judgedReads.length,
     stale: stale.length,
     ...(staleFinal > 0 && { staleFinal }),
     versionsMax: stale.reduce((max, { missed }) => Math.max(max, missed), 0),
-    staleMsMedian: at(0.5),
-    staleMsP99: at(0.99),
-    visibleMs: timed ? (at(1) ?? 0) : null,
+    staleMsMedian: quantile(0.5),
+    staleMsP99: quantile(0.99),
+    visibleMs: timed ? (quantile(1) ?? 0) : null,
   };
 }
 
@@ -229,7 +256,7 @@ function countSiblings({ kind, operations }: Subject): Figures {
  * A set of numbers with labels, as a Fenwick tree. It finds how many numbers are greater than a given one, and the
  * least label among them, in O(log n). All possible numbers are known from the beginning.
  */
-class Tree {
+class FenwickTree {
   readonly #numbers: readonly number[];
   readonly #counts: Int32Array;
   readonly #min: Float64Array;
