@@ -1,16 +1,20 @@
+/**
+ * Limits the work of shrinking a *witness*, the operations that show a violation, because the verdict must not wait for
+ * it.
+ *
+ * Shrinking has several stages. Each gets a fixed number of steps, so that an easy witness is the same on every machine.
+ * After those it goes on only until it is *late*: until it has taken as long as the verdict did. So a hard witness can
+ * keep needless operations, and differ between runs. `cutShort` then names the limit that was reached.
+ */
 import type { CutShort, OutOfTime } from '../checker.ts';
 
 /** The most operations to check in total, which takes some seconds. */
 const workMax = 2_000_000;
 /** The steps that each stage may take even if it is late: about a tenth of a second. */
-const sureSteps = 150_000;
-/** To check an operation takes about as long as so many steps of a search. */
+const guaranteedSteps = 150_000;
+/** To check one operation takes about as long as this many steps of a search. */
 const operationSteps = 5;
 
-/**
- * Limits the work on one witness. The first steps are counted and not timed, so that an easy witness is the same on
- * every machine.
- */
 export class Effort {
   readonly #outOfTime: OutOfTime;
   readonly #isLate: OutOfTime;
@@ -18,6 +22,10 @@ export class Effort {
   #steps = 0;
   #cutShort: CutShort | null = null;
 
+  /**
+   * `outOfTime` is the budget of the whole claim. `isLate` is never true with `--shrink`, or for a history of up to 24
+   * operations.
+   */
   constructor(outOfTime: OutOfTime, isLate: OutOfTime) {
     this.#outOfTime = outOfTime;
     this.#isLate = isLate;
@@ -28,24 +36,28 @@ export class Effort {
     return this.#cutShort;
   }
 
-  /** Each stage gets some work, whatever the one before has used. */
+  /** Each stage gets at least a tenth of the work, whatever the stages before it have used. */
   beginStage(): void {
     this.#work = Math.min(this.#work, workMax * 0.9);
     this.#steps = 0;
   }
 
-  /** `all` includes the unknown writes that stand for the rest of the history. */
+  /**
+   * Counts one check of a part of the history. It has `named` operations, and `all` with the writes that stand for the
+   * rest.
+   */
   countCheck(named: number, all: number): void {
     this.#work += named;
     this.#steps += all * operationSteps;
   }
 
+  /** Counts one step of a search, which costs `work` checked operations. Returns whether shrinking has to stop. */
   isOverAfterStep(work: number): boolean {
     this.#work += work;
     this.#steps += 1;
     if (this.#work > workMax) this.#cutShort = 'work';
     else if (this.#outOfTime()) this.#cutShort = 'budget';
-    else if (this.#steps > sureSteps && this.#isLate()) this.#cutShort = 'late';
+    else if (this.#steps > guaranteedSteps && this.#isLate()) this.#cutShort = 'late';
     else return false;
     return true;
   }

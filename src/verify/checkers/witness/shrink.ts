@@ -1,35 +1,33 @@
+/**
+ * Shrinks the operations of one key that have no valid order to a few that have none either, by delta debugging:
+ *
+ *     write 1, read → 1, write 2, read → 2, read → 1    becomes    write 1, write 2, read → 1
+ *
+ * It leaves out only reads, and writes that no remaining read shows (except on counters). A valid order would stay valid
+ * without those, so if the rest has no order, the whole history has none. The result need not be the smallest one, but
+ * none of its reads can be left out.
+ */
 import type { OutOfTime } from '../checker.ts';
 import type { SubjectKind, TakenStep } from '../subject.ts';
 import { withoutUnseen } from '../linearizability/unseen.ts';
 
-/**
- * Finds fewer operations of one key that have no valid order either. It leaves out operations only if a valid order
- * of the whole would stay valid without them:
- * - reads;
- * - writes that no remaining read shows (except on counters).
- * So if the rest has no order, the whole history has none. The result is not the smallest one, but none of its reads
- * can be left out.
- */
+/** `impossible` says whether some of the steps have no valid order. */
 export function shrink(
   taken: readonly TakenStep[],
   kind: SubjectKind,
   impossible: (some: readonly TakenStep[]) => boolean,
   outOfTime: OutOfTime,
 ): readonly TakenStep[] {
-  const seen = (some: readonly TakenStep[]): readonly TakenStep[] => withoutUnseen(some, kind, () => true);
-  let few = taken;
-  const test = (some: readonly TakenStep[]): boolean => {
-    if (!impossible(some)) return false;
-    few = some;
-    return true;
+  const withoutUnread = (some: readonly TakenStep[]): readonly TakenStep[] =>
+    withoutUnseen(some, kind, () => true);
+  const test = (some: readonly TakenStep[]): readonly TakenStep[] | null => {
+    const fewer = withoutUnread(some);
+    if (impossible(fewer)) return fewer;
+    return impossible(some) ? some : null;
   };
-  test(seen(few));
-  return dropChunks(
-    few,
-    ({ step }) => step.kind === 'read',
-    (some) => (test(seen(some)) || test(some) ? few : null),
-    outOfTime,
-  );
+
+  const start = withoutUnread(taken);
+  return dropChunks(impossible(start) ? start : taken, ({ step }) => step.kind === 'read', test, outOfTime);
 }
 
 /**
@@ -39,21 +37,21 @@ export function shrink(
 export function dropChunks<T>(
   items: readonly T[],
   mayDrop: (item: T) => boolean,
-  test: (some: readonly T[]) => readonly T[] | null,
+  test: (candidate: readonly T[]) => readonly T[] | null,
   outOfTime: OutOfTime,
 ): readonly T[] {
-  let few = items;
-  for (let size = Math.max(1, few.length >> 1); ; size = Math.max(1, size >> 1)) {
+  let remaining = items;
+  for (let size = Math.max(1, remaining.length >> 1); ; size = Math.max(1, size >> 1)) {
     let changed = false;
-    for (let from = 0; from < few.length && !outOfTime();) {
+    for (let from = 0; from < remaining.length && !outOfTime();) {
       const until = from + size;
-      const some = few.filter((item, i) => i < from || i >= until || !mayDrop(item));
-      const left = some.length < few.length ? test(some) : null;
-      changed ||= left !== null;
-      if (left === null) from = until;
-      else few = left;
+      const candidate = remaining.filter((item, i) => i < from || i >= until || !mayDrop(item));
+      const enough = candidate.length < remaining.length ? test(candidate) : null;
+      changed ||= enough !== null;
+      if (enough === null) from = until;
+      else remaining = enough;
     }
-    if (outOfTime() || (size === 1 && !changed)) return few;
+    if (outOfTime() || (size === 1 && !changed)) return remaining;
   }
 }
 

@@ -1,3 +1,12 @@
+/**
+ * Shrinks a violation to its *witness*: the fewest operations that contradict the claim by themselves. For example, a
+ * history of thousands of operations may come down to `write x=1, write x=2, read x → 1`.
+ *
+ * The search checks *parts* of the history as if they were histories. The other operations cannot resolve a part's
+ * contradiction, because their reads need not have been made, and their writes may have taken effect at any time, or
+ * never. Only other writes of the same values could, so each part is also checked together with those. In the end the
+ * witness gets the writes of the values that its argument rests on (their *sources*).
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
 import { formatValue } from '../../history/value.ts';
@@ -19,11 +28,9 @@ const triedMax = 24;
 const stepWork = 20;
 
 /**
- * Finds the fewest operations that contradict the claim by themselves. None of them can be left out, and in a short
- * history no other two or three are enough. Most other operations cannot resolve the contradiction, because reads
- * need not have been made, and writes may have taken effect at any time, or never. Only other writes of the same
- * values could, so each result is also checked together with them. In the end the witness gets the writes
- * whose values its argument is about. If the effort ends before, the witness says so.
+ * No operation of the result can be left out, and in a short history no other two or three are enough. But if the effort
+ * ends before that, the witness says so (`cutShort`). Reads of counters, strings and locks depend on many writes, so for
+ * them the result is the smallest one that a short search finds.
  */
 export function smallestWitness(
   checker: Checker,
@@ -46,26 +53,32 @@ function shrinkInStages(
   parts: HistoryParts,
   effort: Effort,
 ): Witness {
+  // Stage 1, for a checker that has searched and names all operations that it tried: take the last ones, or let it shrink them.
   const tail = first.shrink === undefined ? undefined : findTail(first.operations, parts);
   effort.beginStage();
-  const witness = (tail === undefined ? first.shrink?.(() => effort.isOverAfterStep(0)) : undefined) ?? first;
-  const { operations } = witness;
+  let witness = first;
+  if (tail === undefined && first.shrink !== undefined)
+    witness = first.shrink(() => effort.isOverAfterStep(0));
   if (isPlain(witness)) return witness;
+
+  // Stage 2: find a part that contradicts the claim, drop operations from it, and then try all pairs and triples.
   effort.beginStage();
-  const begin = tail ?? widen(operations, all, parts);
-  if (begin === undefined) return witness;
-  let few = dropOperations(begin, parts, effort);
-  const among = all.length <= triedMax ? all : few;
-  for (let size = 2; size <= 3 && size < few.length && among.length <= triedMax; size += 1) {
-    few = subsets(among, size).find((some) => parts.contradict(some)) ?? few;
+  const start = tail ?? widen(witness.operations, all, parts);
+  if (start === undefined) return witness;
+  let part = dropOperations(start, parts, effort);
+  const candidates = all.length <= triedMax ? all : part;
+  for (let size = 2; size <= 3 && size < part.length && candidates.length <= triedMax; size += 1) {
+    part = subsets(candidates, size).find((some) => parts.contradict(some)) ?? part;
   }
-  if (parts.isOver() && few.length > Math.max(triedMax, operations.length)) return witness;
+  if (parts.isOver() && part.length > Math.max(triedMax, witness.operations.length)) return witness;
+
+  // Stage 3: add the writes that a reader needs.
   effort.beginStage();
-  const best = parts.finish(few);
+  const best = parts.finish(part);
   return { anomaly: best.anomaly, why: best.why, operations: best.operations };
 }
 
-/** Each halving earns the steps of a new stage, so the work goes on while it pays. */
+/** Drops operations while the rest still contradicts the claim. Each halving earns the steps of a new stage. */
 function dropOperations(
   begin: readonly Operation[],
   parts: HistoryParts,
@@ -83,6 +96,7 @@ function dropOperations(
   return dropChunks(begin, () => true, test, parts.isOver);
 }
 
+/** Whether a witness needs no shrinking: it has one operation, or it is about a failed write. */
 function isPlain({ operations }: Witness): boolean {
   return operations.length < 2 || operations.some(({ outcome }) => outcome === 'fail');
 }
@@ -111,6 +125,7 @@ function widen(
 ): readonly Operation[] | undefined {
   if (parts.contradict(operations)) return operations;
   if (!parts.readsShowWrites) return undefined;
+  // First add the other writes of the same values. Then try ever wider stretches of the history around the operations.
   const wider = [inOrder([...operations, ...parts.otherWriters(operations)])];
   const from = findBoundary(all, ({ start }) => start < operations[0]!.start);
   const until = findBoundary(all, ({ start }) => start <= operations.at(-1)!.start);
@@ -146,38 +161,41 @@ class HistoryParts {
   }
 
   /** Whether a part contradicts the claim, also together with every other write of the values that it saw. */
-  contradict(some: readonly Operation[]): boolean {
-    const witness = this.#witnessOf(some);
+  contradict(part: readonly Operation[]): boolean {
+    const witness = this.#witnessOf(part);
     if (witness === null) return false;
-    const writers = this.otherWriters(some);
-    if (writers.length > 0 && this.#witnessOf(some, { writers }) === null) return false;
-    this.#found.set(some, witness);
+    const writers = this.otherWriters(part);
+    if (writers.length > 0 && this.#witnessOf(part, { writers }) === null) return false;
+    this.#found.set(part, witness);
     return true;
   }
 
   /** The other writes of the values that a part saw. A deletion can be the reason why siblings do not show a value. */
-  otherWriters(some: readonly Operation[]): readonly Operation[] {
+  otherWriters(part: readonly Operation[]): readonly Operation[] {
     if (!this.readsShowWrites) return [];
     const { kind, steps } = this.#subject;
     const deleted =
       kind === 'multi-value-register'
-        ? some.flatMap(({ id }) => steps[id]!.map(({ key }) => versionOf(key, null)))
+        ? part.flatMap(({ id }) => steps[id]!.map(({ key }) => versionOf(key, null)))
         : [];
-    const versions = new Map(
-      [...deleted, ...some.flatMap((one) => this.#shown(one))].map((one) => [one.text, one]),
-    );
-    const writers = new Set([...versions.values()].flatMap((one) => this.#writersOf(one)));
-    return [...writers.difference(new Set(some))];
+    const seen = part.flatMap((operation) => this.#versionsSeenBy(operation));
+    const versions = new Map([...deleted, ...seen].map((version) => [version.text, version]));
+    const writers = new Set([...versions.values()].flatMap((version) => this.#writersOf(version)));
+    return [...writers.difference(new Set(part))];
   }
 
   /** Completes the witness of a part. The times of the added writes can make some of its reads needless. */
-  finish(few: readonly Operation[]): Witness {
-    let best = this.#complete(few);
-    if (best.operations.length === few.length || best.operations.length > triedMax) return best;
+  finish(part: readonly Operation[]): Witness {
+    let best = this.#complete(part);
+    if (best.operations.length === part.length || best.operations.length > triedMax) return best;
     for (let i = 0; i < best.operations.length; i += 1) {
       const some = best.operations.toSpliced(i, 1);
-      const other = this.contradict(some) ? this.#complete(some) : best;
-      if (other.operations.length < best.operations.length && !this.isOver()) [best, i] = [other, -1];
+      const smaller = this.contradict(some) ? this.#complete(some) : best;
+      if (smaller.operations.length < best.operations.length && !this.isOver()) {
+        best = smaller;
+        // Start again with the first operation.
+        i = -1;
+      }
     }
     return best;
   }
@@ -186,59 +204,74 @@ class HistoryParts {
    * The witness of a part that contradicts the claim, with the writes that a reader needs: one for each value that the
    * contradiction rests on, and those of equal values that would resolve it at another time or in another session.
    */
-  #complete(few: readonly Operation[]): Witness {
-    const found = this.#found.get(few)!;
-    const others = this.otherWriters(few);
+  #complete(part: readonly Operation[]): Witness {
+    const found = this.#found.get(part)!;
+    const others = this.otherWriters(part);
     if (others.length === 0) return found;
-    const sources = this.#findSources(few, {});
-    const rest = others.filter((one) => !sources.includes(one));
-    const naming = (some: readonly Operation[]): Surroundings => ({
+
+    const sources = this.#findSources(part, {});
+    const rest = others.filter((write) => !sources.includes(write));
+    // The writes that the witness does not show may take effect at any time.
+    const showing = (some: readonly Operation[]): Surroundings => ({
       writers: [...sources, ...some],
-      loose: rest.filter((one) => !some.includes(one)),
+      loose: rest.filter((write) => !some.includes(write)),
     });
-    const withOnly = (some: readonly Operation[]): Witness | null => this.#witnessOf(few, naming(some));
-    const end = few.reduce((last, one) => Math.max(last, one.end === Infinity ? one.start : one.end), 0);
-    const rivals = rest.filter((one) =>
-      this.#written(one).some((version) => this.#writersOf(version).length > 1),
+    const witnessWith = (some: readonly Operation[]): Witness | null => this.#witnessOf(part, showing(some));
+
+    // Rivals write a value that has several writes. With many loose ones, a search takes too long.
+    const rivals = rest.filter((write) =>
+      this.#versionsWrittenBy(write).some((version) => this.#writersOf(version).length > 1),
     );
-    // With many loose writes of equal values, a search takes too long.
     if (rivals.length <= triedMax) {
-      const needed = withOnly([]) === null ? this.#fewest(rest, (some) => withOnly(some) !== null) : [];
+      const needed = witnessWith([]) === null ? this.#fewest(rest, (some) => witnessWith(some) !== null) : [];
       // With the writes of equal values, the contradiction can rest on more values than without them.
-      const more = this.#findSources(few, naming(needed));
-      const whole = needed.length <= triedMax ? withOnly([...needed, ...more]) : null;
+      const moreSources = this.#findSources(part, showing(needed));
+      const whole = needed.length <= triedMax ? witnessWith([...needed, ...moreSources]) : null;
       if (whole !== null) return whole;
     }
-    const named = this.#witnessOf(few, { writers: sources }) ?? {
+
+    // Otherwise show only the sources, and count the rivals in a sentence.
+    const witness = this.#witnessOf(part, { writers: sources }) ?? {
       ...found,
-      operations: inOrder([...few, ...sources]),
+      operations: inOrder([...part, ...sources]),
     };
-    const left = rivals.filter(({ start }) => start < end).length;
-    const note = `this also holds with the ${count(left, 'other write')} of the same values until then, not shown here`;
-    return left === 0 ? named : { ...named, why: [...named.why, note] };
+    const lastMoment = part.reduce(
+      (last, { start, end }) => Math.max(last, end === Infinity ? start : end),
+      0,
+    );
+    const hiddenCount = rivals.filter(({ start }) => start < lastMoment).length;
+    const note = `this also holds with the ${count(hiddenCount, 'other write')} of the same values until then, not shown here`;
+    return hiddenCount === 0 ? witness : { ...witness, why: [...witness.why, note] };
   }
 
   /** For each value that a part needs to see and does not write, the last write that began in time. */
-  #findSources(few: readonly Operation[], around: Surroundings): readonly Operation[] {
+  #findSources(part: readonly Operation[], around: Surroundings): readonly Operation[] {
     const { writers: named = [] } = around;
-    const written = new Set([...few, ...named].flatMap((one) => this.#written(one)).map(({ text }) => text));
+    const written = new Set(
+      [...part, ...named].flatMap((operation) => this.#versionsWrittenBy(operation)).map(({ text }) => text),
+    );
     // To hide an element that the part itself wrote would make a new contradiction.
-    const { missing = [], copies = [] } = Object.groupBy(this.#findMissing(few, named), ({ text }) =>
+    const { missing = [], copies = [] } = Object.groupBy(this.#findMissing(part, named), ({ text }) =>
       isCollection(this.#subject.kind) && written.has(text) ? 'copies' : 'missing',
     );
-    const needed = this.#fewest(missing, (some) => {
-      const hidden = new Set(missing.map(({ text }) => text)).difference(
-        new Set(some.map(({ text }) => text)),
-      );
-      return this.#witnessOf(few, { ...around, hidden }) !== null;
+
+    // A value is needed if the contradiction goes away once the reads do not show it.
+    const textsOf = (versions: readonly Version[]): Set<string> => new Set(versions.map(({ text }) => text));
+    const needed = this.#fewest(missing, (shown) => {
+      const hidden = textsOf(missing).difference(textsOf(shown));
+      return this.#witnessOf(part, { ...around, hidden }) !== null;
     });
-    const sources = [...copies, ...needed]
-      .slice(this.isOver() ? -alikeMax : 0)
-      .flatMap(({ reader, ...version }) => {
-        const writers = this.#writersOf(version).filter((one) => !few.includes(one) && !named.includes(one));
-        return writers.findLast(({ start }) => start < reader.end) ?? writers.slice(0, 1);
-      });
-    return [...new Set(sources)];
+
+    // If the effort has ended, many values may be left, and only the last few get their write.
+    const sources = new Set<Operation>();
+    for (const version of [...copies, ...needed].slice(this.isOver() ? -alikeMax : 0)) {
+      const writers = this.#writersOf(version).filter(
+        (write) => !part.includes(write) && !named.includes(write),
+      );
+      const source = writers.findLast(({ start }) => start < version.reader.end) ?? writers[0];
+      if (source !== undefined) sources.add(source);
+    }
+    return [...sources];
   }
 
   #fewest<T>(items: readonly T[], isEnough: (some: readonly T[]) => boolean): readonly T[] {
@@ -250,10 +283,11 @@ class HistoryParts {
     );
   }
 
-  #witnessOf(some: readonly Operation[], around: Surroundings = {}): Witness | null {
+  /** Runs the checker on a part. Null: the part does not violate the claim, or the effort is used up. */
+  #witnessOf(part: readonly Operation[], around: Surroundings = {}): Witness | null {
     if (this.isOver()) return null;
-    const named = inOrder([...some, ...(around.writers ?? [])]);
-    const history = this.#historyOf(some, around);
+    const named = inOrder([...part, ...(around.writers ?? [])]);
+    const history = this.#historyOf(part, around);
     const { isOver } = this;
     const finding = this.#checker.check(history, isOver);
     this.#effort.countCheck(named.length, history.operations.length);
@@ -276,34 +310,38 @@ class HistoryParts {
    * A history of these operations only. The writes of all others become unknown operations, which may take effect at
    * any time, or never.
    */
-  #historyOf(some: readonly Operation[], { writers = [], loose = [], hidden }: Surroundings): Subject {
+  #historyOf(part: readonly Operation[], { writers = [], loose = [], hidden }: Surroundings): Subject {
     const { kind, steps } = this.#subject;
-    const write = kind === 'list' ? 'append' : kind === 'set' ? 'add' : 'write';
+    const writeKind = kind === 'list' ? 'append' : kind === 'set' ? 'add' : 'write';
     const writes = this.readsShowWrites
-      ? this.#findMissing(some, [...writers, ...loose]).map(({ key, value }): KeyStep => ({
-          kind: write,
+      ? this.#findMissing(part, [...writers, ...loose]).map(({ key, value }): KeyStep => ({
+          kind: writeKind,
           key,
           value,
         }))
-      : this.#otherWrites(some);
+      : this.#otherWrites(part);
     const { length } = writes;
-    const others = writes.map(({ key }, id): Operation => {
+
+    const unknownWrites = writes.map(({ key }, id): Operation => {
       const who = { process: -1 - id, session: `${otherSession} ${id}`, node: null };
       const when = { start: id, end: Infinity, startMs: null, endMs: null };
       const what = { f: 'write', key, input: null, output: null, outcome: 'info' } as const;
       return { id, ...who, ...when, ...what, final: false, line: 0 };
     });
-    const strangers = loose.map((one, i): Operation => {
+    const looseWrites = loose.map((operation, i): Operation => {
       const who = { process: -1 - length - i, session: `${otherSession} ${length + i}` };
-      return { ...one, ...who, outcome: 'info', end: Infinity };
+      return { ...operation, ...who, outcome: 'info', end: Infinity };
     });
-    const whole = inOrder([...some, ...writers, ...strangers]);
-    const readers = new Set(some);
-    const stepsOf = (one: Operation): readonly KeyStep[] => {
-      const own = steps[one.id]!;
-      if (!readers.has(one)) return own.flatMap(withoutRead);
-      return hidden === undefined ? own : own.flatMap((step) => hide(step, hidden, kind));
+
+    const whole = inOrder([...part, ...writers, ...looseWrites]);
+    const readers = new Set(part);
+    const stepsOf = (operation: Operation): readonly KeyStep[] => {
+      const ownSteps = steps[operation.id]!;
+      if (!readers.has(operation)) return ownSteps.flatMap(withoutRead);
+      return hidden === undefined ? ownSteps : ownSteps.flatMap((step) => hide(step, hidden, kind));
     };
+
+    // The unknown writes begin before everything else, so all other ids and times move up.
     const named = whole.map((operation, i) => ({
       ...operation,
       id: length + i,
@@ -312,45 +350,51 @@ class HistoryParts {
     }));
     return {
       ...this.#subject,
-      operations: [...others, ...named],
+      operations: [...unknownWrites, ...named],
       steps: [...writes.map((step) => [step]), ...whole.map(stepsOf)],
     };
   }
 
   /**
-   * The values that `some` saw, and that neither they nor `others` wrote in time, except the initial value. A cas that
+   * The values that `part` saw, and that neither they nor `others` wrote in time, except the initial value. A cas that
    * changes nothing is not the source of its value.
    */
   #findMissing(
-    some: readonly Operation[],
+    part: readonly Operation[],
     others: readonly Operation[],
   ): readonly (Version & { readonly reader: Operation })[] {
     const { kind, steps, initial } = this.#subject;
     const writers = new Map<string, Operation[]>();
-    for (const operation of [...some, ...others]) {
-      for (const { text } of this.#written(operation)) entry(writers, text, () => []).push(operation);
+    for (const operation of [...part, ...others]) {
+      for (const { text } of this.#versionsWrittenBy(operation))
+        entry(writers, text, () => []).push(operation);
     }
+
     const missing = new Map<string, Version & { readonly reader: Operation }>();
-    for (const reader of some) {
+    for (const reader of part) {
       if (reader.outcome !== 'ok') continue;
       const isCas = steps[reader.id]!.some((step) => step.kind === 'cas');
-      for (const version of this.#shown(reader)) {
+      for (const version of this.#versionsSeenBy(reader)) {
         if (!isCollection(kind) && formatValue(version.value) === formatValue(initial)) continue;
-        const [own, all] = [writers.get(version.text) ?? [], this.#writersOf(version)];
-        const isInTime = (one: Operation): boolean => one.start < reader.end && (!isCas || one !== reader);
-        const lacksCopy = own.length < version.copy && (version.copy === 1 || version.copy <= all.length);
-        if (lacksCopy || (version.copy === 1 && !own.some(isInTime) && all.some(isInTime)))
+        const inPart = writers.get(version.text) ?? [];
+        const inHistory = this.#writersOf(version);
+        const isInTime = (write: Operation): boolean =>
+          write.start < reader.end && (!isCas || write !== reader);
+        const isFirstCopy = version.copy === 1;
+        const lacksCopy = inPart.length < version.copy && (isFirstCopy || version.copy <= inHistory.length);
+        const lacksTimelyWrite = isFirstCopy && !inPart.some(isInTime) && inHistory.some(isInTime);
+        if (lacksCopy || lacksTimelyWrite)
           entry(missing, copyName(version.text, version.copy), () => ({ ...version, reader }));
       }
     }
     return [...missing.values()];
   }
 
-  #otherWrites(some: readonly Operation[]): readonly KeyStep[] {
-    const left = new Set(some);
+  #otherWrites(part: readonly Operation[]): readonly KeyStep[] {
+    const inPart = new Set(part);
     const { operations, steps } = this.#subject;
     return operations.flatMap((operation) =>
-      left.has(operation) || operation.outcome === 'fail'
+      inPart.has(operation) || operation.outcome === 'fail'
         ? []
         : steps[operation.id]!.filter(({ kind }) => kind !== 'read'),
     );
@@ -360,14 +404,14 @@ class HistoryParts {
     return entry(this.#writers, text, () => this.#versions.writersOf(key, value));
   }
 
-  #written({ id }: Operation): readonly Version[] {
+  #versionsWrittenBy({ id }: Operation): readonly Version[] {
     return this.#subject.steps[id]!.flatMap(({ kind, key, value }) =>
       kind === 'read' ? [] : [versionOf(key, value)],
     );
   }
 
   /** The versions that an operation saw, or that it had to find if it happened. */
-  #shown({ id }: Operation): readonly (Version & { readonly copy: number })[] {
+  #versionsSeenBy({ id }: Operation): readonly (Version & { readonly copy: number })[] {
     const { kind, steps } = this.#subject;
     return steps[id]!.flatMap((step) => {
       const copies = new Map<string, number>();
@@ -391,6 +435,7 @@ interface Surroundings {
   readonly hidden?: ReadonlySet<string>;
 }
 
+/** A step as if its read had not shown the hidden versions. */
 function hide(step: KeyStep, hidden: ReadonlySet<string>, kind: Subject['kind']): readonly KeyStep[] {
   const isShown = (value: KeyStep['value']): boolean => !hidden.has(versionOf(step.key, value).text);
   if (valuesSeen(step, kind).every(isShown)) return [step];
@@ -406,6 +451,7 @@ function inOrder(operations: readonly Operation[]): readonly Operation[] {
 /** The name of sessions that are not in the history. Sentences that contain it are not shown. */
 const otherSession = 'someone else';
 
+/** A value of a key. `text` is equal for equal versions. */
 interface Version {
   readonly key: string;
   readonly value: KeyStep['value'];
