@@ -1,3 +1,8 @@
+/**
+ * A *promise* is a claim that a cluster's settings guarantee to a load, a run of many clients. A single leader that
+ * serves all reads promises `linearizable`. With reads at followers it does not, so a violation is `allowed`, and fails
+ * no check.
+ */
 import type { Happening, ClusterSetup } from '../../history/setup.ts';
 import type { ClaimName } from '../checkers.ts';
 
@@ -37,7 +42,7 @@ export interface RecordedLoad {
 export const promised = (why: string): Promised => ({ state: 'promised', why });
 export const allowed = (why: string): Promised => ({ state: 'allowed', why });
 
-/** The first reason that applies. */
+/** The first reason that applies and is not null: `findReason([false, 'a'], [true, null], [true, 'b'])` gives 'b'. */
 export function findReason(
   ...reasons: readonly (readonly [applies: boolean, why: string | null])[]
 ): string | null {

@@ -1,3 +1,9 @@
+/**
+ * Says which claims a cluster has promised to a load (a run of many clients), by the rules of its replication mode. The
+ * history of a load has the settings of its cluster and clients (`setup`), and at its end the events of the cluster
+ * (`happened`). For example, a single leader promises `lost-writes` until an event such as a forced promotion ends that
+ * promise.
+ */
 import type { History } from '../../history/operation.ts';
 import type { ClaimName } from '../checkers.ts';
 import { leaderlessPromises } from './leaderless/promises.ts';
@@ -5,7 +11,7 @@ import { multiLeaderPromises } from './multi-leader/promises.ts';
 import type { HappenedEvent, ModePromises, Promised } from './promise.ts';
 import { singleLeaderPromises } from './single-leader/promises.ts';
 
-/** By the name of the mode. Without a row, loads are checked like histories of other systems. */
+/** By the name of the mode. If a mode has no entry, its loads are checked like histories of other systems. */
 const modes: Readonly<Record<string, ModePromises>> = {
   'single-leader': singleLeaderPromises,
   'multi-leader': multiLeaderPromises,
@@ -41,15 +47,16 @@ export function promisesOf({
   });
   return (claim) => {
     const found = promisedTo(claim);
-    return found.state === 'promised' && happened === undefined && !mode.permanent.includes(claim)
-      ? {
-          state: 'unknown',
-          why: 'the load did not end by itself, and what happened to the cluster meanwhile is not recorded',
-        }
-      : found;
+    const mayHaveEnded = happened === undefined && !mode.permanent.includes(claim);
+    if (found.state !== 'promised' || !mayHaveEnded) return found;
+    return {
+      state: 'unknown',
+      why: 'the load did not end by itself, and what happened to the cluster meanwhile is not recorded',
+    };
   };
 }
 
+/** Whether one node served all operations of each session. */
 function haveSessionsStayed(operations: History['operations']): boolean {
   const nodes = new Map<string, string | null>();
   return operations.every(({ session, node, outcome }) => {

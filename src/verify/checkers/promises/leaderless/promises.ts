@@ -1,3 +1,11 @@
+/**
+ * Says which claims a leaderless cluster has promised to a load, by the rules of `src/replication/leaderless/`. With n =
+ * 3 and w = r = 2, each read meets each write, so `staleness` is promised. If a node then loses its disk, a write may
+ * have only one copy left, and a violation is allowed. If settings change during a load, the weakest ones count.
+ *
+ * No claim about one order of writes is ever promised: while a write is under way, one read can show it, and a later one
+ * not.
+ */
 import { diskLossBy } from '../../../../replication/events/disk-loss.ts';
 import {
   leaderlessSettings,
@@ -22,24 +30,25 @@ import { peekFields, isOneOf, type EventName } from '../../../../replication/eve
 interface Facts {
   readonly settings: LeaderlessSettings;
   /** A read may miss an acknowledged write. */
-  readonly misses: string | null;
+  readonly mayMiss: string | null;
   /** A read may miss what an earlier read showed. */
-  readonly forgets: string | null;
+  readonly mayForget: string | null;
   /** An acknowledged write may be gone. */
-  readonly loses: string | null;
+  readonly mayLose: string | null;
   /** The guarantees that sessions asked for, and that reads follow. */
   readonly guarantees: readonly string[];
+  /** A complete repair came before the final reads (`load --repair`). */
   readonly isRepaired: boolean;
 }
 
 /** The nodes whose disks lost writes, and those that did not run in the end. */
-interface Course {
+interface NodeLosses {
   readonly lostDisks: ReadonlySet<string>;
   readonly down: ReadonlySet<string>;
   readonly wasReset: boolean;
 }
 
-function courseOf({ setup, happened }: RecordedLoad): Course {
+function findNodeLosses({ setup, happened }: RecordedLoad): NodeLosses {
   const down = new Set(setup.down);
   const lostDisks = new Set<string>();
   for (const event of happened) {
@@ -70,99 +79,115 @@ const belowQuorum = 'a server that misses its quorum answers a read all the same
 /** A write under any of the settings can meet a read under any other, so the weakest ones count. */
 function factsOf(load: RecordedLoad): Facts {
   const { setup, nodes, model, happened } = load;
-  const hasHappened = (name: EventName): boolean => happened.some((one) => one.name === name);
+  const hasHappened = (name: EventName): boolean => happened.some((event) => event.name === name);
   const all = listSettings(load);
   const settings = {
     ...all[0]!,
     w: Math.min(...all.map(({ w }) => w)),
     r: Math.min(...all.map(({ r }) => r)),
   };
+
   const { n, w, r, versions } = settings;
-  const { lostDisks, down, wasReset } = courseOf(load);
-  const hasLost = lostDisks.size > 0;
-  const lost = `the disk of ${[...lostDisks].join(' and ')} lost writes`;
-  const hasStandIns = nodes.length > n || hasHappened('node-added');
-  const writesSloppily = hasStandIns && all.some(({ sloppy }) => sloppy);
-  const readsSloppily = hasStandIns && all.some(({ sloppyReads }) => sloppyReads);
+  const { lostDisks, down, wasReset } = findNodeLosses(load);
+  const hasLostDisks = lostDisks.size > 0;
+  const lostDisksReason = `the disk of ${[...lostDisks].join(' and ')} lost writes`;
+  const hasFallbackNodes = nodes.length > n || hasHappened('node-added');
+  const writesSloppily = hasFallbackNodes && all.some(({ sloppy }) => sloppy);
+  const readsSloppily = hasFallbackNodes && all.some(({ sloppyReads }) => sloppyReads);
   const sloppy = 'a sloppy quorum can consist of nodes that the next read does not ask';
-  // Each element of a set is a key of its own that is written once, so no write competes with another.
-  const ofAll = findReason(
+
+  // The version rules `lww`, `single` and `vectors` can lose competing writes. But each element of a set is a key of its
+  // own that is written once, so no write competes with another.
+  const breaksAll = findReason(
     [wasReset, 'the cluster began anew'],
     [model !== 'set', versionRules[versions].loses],
   );
-  const ofReads = findReason(
-    [true, ofAll],
+  // A database server answers a read below its quorum. And the workload `set` reads with scans; with more than n nodes
+  // it has only its final reads.
+  const breaksReads = findReason(
+    [true, breaksAll],
     [setup.engine !== undefined, belowQuorum],
     [model === 'set', 'a set is read with a scan, which shows what one node has'],
   );
-  const overlaps = all.every((a) =>
-    all.every((b) => quorumsOverlap({ ...a, r: b.r, readLevel: b.readLevel })),
-  );
-  const staysShown =
-    r === n ||
-    all.every(
-      (one) =>
-        one.readRepair === 'sync' && one.readLevel === settings.readLevel && one.readLevel !== 'local-quorum',
-    );
-  // A node can be both, and has one copy of a write all the same.
+
+  // A node that has lost its disk and is also down counts once, because it has only one copy of a write.
   const absent = new Set([...lostDisks, ...down]);
-  const hasLastCopy = absent.size >= (writesSloppily ? 1 : w);
+  const mayLackAllCopies = absent.size >= (writesSloppily ? 1 : w);
+  // A value that a read has shown stays visible if reads ask all replicas, or repair them before they answer.
+  const hasUnsafeLayoutChange = hasHappened('layout') && all.some(({ readRepair }) => readRepair !== 'sync');
+  const staysShown = (r === n || repairsBeforeReply(all)) && !hasUnsafeLayoutChange;
   return {
     settings,
-    guarantees: ofReads === null ? setup.guarantees : [],
+    guarantees: breaksReads === null ? setup.guarantees : [],
     isRepaired: happened.some(({ name }) => name === finalRepair.name) && !wasReset,
-    misses: findReason(
-      [true, ofReads],
-      [!overlaps, `r + w is ${r + w}, so a read can miss all replicas that have a write`],
+    mayMiss: findReason(
+      [true, breaksReads],
+      [!doQuorumsOverlap(all), `r + w is ${r + w}, so a read can miss all replicas that have a write`],
       [writesSloppily || readsSloppily, sloppy],
-      [hasLost && r + w - lostDisks.size <= n, lost],
+      // Each replica that has lost its disk counts as one less.
+      [hasLostDisks && r + w - lostDisks.size <= n, lostDisksReason],
     ),
-    forgets: findReason(
-      [true, ofReads],
-      [
-        !staysShown || (hasHappened('layout') && all.some(({ readRepair }) => readRepair !== 'sync')),
-        'a read can show a write that has not reached w replicas, and the next read misses it',
-      ],
+    mayForget: findReason(
+      [true, breaksReads],
+      [!staysShown, 'a read can show a write that has not reached w replicas, and the next read misses it'],
       [readsSloppily, sloppy],
-      [hasLost, lost],
+      [hasLostDisks, lostDisksReason],
     ),
-    loses: findReason(
-      [true, ofAll],
+    mayLose: findReason(
+      [true, breaksAll],
       // A node that is down may have the only copy that the lost disks left.
-      [hasLost && hasLastCopy, lost],
+      [hasLostDisks && mayLackAllCopies, lostDisksReason],
       [
         writesSloppily && hasHappened('hints-expired'),
         'hints have expired, and a sloppy write may have been in hints alone',
       ],
       // The final reads go by the newest settings.
       [
-        all.length > 1 && hasLastCopy,
+        all.length > 1 && mayLackAllCopies,
         'under earlier settings, a node that is down may have got the only copy of a write',
       ],
     ),
   };
 }
 
+/** Whether r + w > n, or `each-quorum` meets a regional level, for the writes and reads of any two settings. */
+function doQuorumsOverlap(all: readonly LeaderlessSettings[]): boolean {
+  return all.every((ofWrite) =>
+    all.every(({ r, readLevel }) => quorumsOverlap({ ...ofWrite, r, readLevel })),
+  );
+}
+
+/** Whether all reads had `--read-repair sync`, and one read level that is not limited to a region. */
+function repairsBeforeReply(all: readonly LeaderlessSettings[]): boolean {
+  return all.every(
+    ({ readRepair, readLevel }) =>
+      readRepair === 'sync' && readLevel === all[0]!.readLevel && readLevel !== 'local-quorum',
+  );
+}
+
 type Rule = (facts: Facts) => Promised;
 
-const noOrder: Rule = ({ misses }) =>
-  allowed(misses ?? 'the replicas of a key do not agree on one order of its writes');
+const noOrder: Rule = ({ mayMiss }) =>
+  allowed(mayMiss ?? 'the replicas of a key do not agree on one order of its writes');
 
 const noOrderOfKeys: Rule = () =>
   allowed('each key has replicas of its own, and there is no order across keys');
 
 const noTransactions: Rule = () => allowed('there are no transactions');
 
-const showsWrites: Rule = ({ misses, settings: { n, w, r } }) =>
-  misses === null
+const showsWrites: Rule = ({ mayMiss, settings: { n, w, r } }) =>
+  mayMiss === null
     ? promised(
         r + w > n
           ? `r + w is more than n (${r} + ${w} > ${n})`
           : 'reads and writes have a majority in a common region',
       )
-    : allowed(misses);
+    : allowed(mayMiss);
 
-/** A session compares each answer with what it has seen, and asks all replicas if the answer lacks some of that. */
+/**
+ * With `--guarantee`, a session compares each reply with what it has seen, and asks all replicas if the reply lacks some
+ * of that.
+ */
 function ofSession(guarantee: ClaimName, otherwise: Rule): Rule {
   return (facts) =>
     facts.guarantees.includes(guarantee)
@@ -181,18 +206,18 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   'snapshot-isolation': noTransactions,
   'read-committed': noTransactions,
   'read-your-writes': ofSession('read-your-writes', showsWrites),
-  'monotonic-reads': ofSession('monotonic-reads', ({ forgets }) =>
-    forgets === null
+  'monotonic-reads': ofSession('monotonic-reads', ({ mayForget }) =>
+    mayForget === null
       ? promised('what a read has shown is on so many replicas that every later read meets one of them')
-      : allowed(forgets),
+      : allowed(mayForget),
   ),
   'monotonic-writes': noOrderOfKeys,
   'writes-follow-reads': noOrderOfKeys,
   'consistent-prefix': noOrderOfKeys,
-  'lost-writes': ({ loses, settings: { w } }) =>
-    loses === null
+  'lost-writes': ({ mayLose, settings: { w } }) =>
+    mayLose === null
       ? promised(`an acknowledged write is on ${w} disks until a client that has seen it replaces it`)
-      : allowed(loses),
+      : allowed(mayLose),
   'lost-updates': () => allowed('no operation reads a key and changes it in one step'),
   convergence: ({ isRepaired }) =>
     isRepaired
@@ -201,7 +226,6 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   staleness: showsWrites,
 };
 
-/** The promises of leaderless replication. They follow from n, w and r, and from the disks that were lost. */
 export const leaderlessPromises: ModePromises = {
   permanent: [],
   isEnding: (event) =>

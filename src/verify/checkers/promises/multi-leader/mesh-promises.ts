@@ -1,3 +1,8 @@
+/**
+ * Says which claims a *mesh*, a multi-leader cluster of database servers, has promised to a load. An engine that
+ * resolves no conflicts promises something only about keys that are written once, as in the workload `set`. An engine
+ * with siblings also keeps concurrent writes, and a load records its keys as multi-value registers.
+ */
 import { diskLossBy } from '../../../../replication/events/disk-loss.ts';
 import type { ClaimName } from '../../checkers.ts';
 import { allowed, findReason, promised, type Promised, type RecordedLoad } from '../promise.ts';
@@ -9,17 +14,13 @@ export const meshEndingEvents: readonly EventName[] = ['reset', 'skipped', 'node
 const ofFinalState: readonly ClaimName[] = ['lost-writes', 'convergence'];
 const ofSession: readonly ClaimName[] = ['read-your-writes', 'monotonic-reads'];
 
-/**
- * An engine that resolves no conflicts promises something only about keys that are written once. One with siblings also
- * keeps concurrent writes, and a load records its keys as multi-value registers.
- */
 export function judgeMeshClaim(
   { model, happened, sessionsStayed }: RecordedLoad,
   claim: ClaimName,
 ): Promised {
-  const has = (name: EventName): boolean => happened.some((one) => one.name === name);
+  const has = (name: EventName): boolean => happened.some((event) => event.name === name);
   const hasSiblings = model === 'multi-value-register';
-  const doubt = findReason(
+  const whyNot = findReason(
     [
       ![...ofFinalState, ...ofSession].includes(claim),
       'each server applies the writes of the others later, in an order of its own',
@@ -31,7 +32,7 @@ export function judgeMeshClaim(
     [has('reset'), 'the cluster began anew'],
     [has('skipped'), 'a node skipped a transaction'],
     [
-      has('node-removed') || happened.some((one) => diskLossBy(one) !== null),
+      has('node-removed') || happened.some((event) => diskLossBy(event) !== null),
       'a disk lost writes, and replication is asynchronous',
     ],
     [
@@ -43,7 +44,7 @@ export function judgeMeshClaim(
       'a server forgets the oldest revisions of a key, so a replaced value can return as a sibling',
     ],
   );
-  if (doubt !== null) return allowed(doubt);
+  if (whyNot !== null) return allowed(whyNot);
   return promised(
     hasSiblings
       ? 'the servers exchange all revisions, and keep concurrent ones as siblings'

@@ -1,3 +1,9 @@
+/**
+ * Says which claims a multi-leader cluster has promised to a load. That follows from its conflict policy, and from the
+ * nodes that the sessions used. For example, `read-your-writes` is promised only if each session stayed with one node.
+ * And a policy that shows only one of several concurrent writes promises `lost-writes` only for sets and counters, whose
+ * writes never compete.
+ */
 import { diskLossBy } from '../../../../replication/events/disk-loss.ts';
 import { rowOfPolicy } from '../../../../replication/multi-leader/data/policies.ts';
 import type { RegionTrouble } from '../../../../replication/multi-leader/observer/observer.ts';
@@ -14,8 +20,8 @@ import {
 import { isOneOf, type EventName } from '../../../../replication/events/event.ts';
 import { judgeMeshClaim, meshEndingEvents } from './mesh-promises.ts';
 
-/** Each text is a clause that says why there is no promise; null: there is one. */
-interface Doubts {
+/** What may go wrong in a load. Each text is a clause that says why. Null: it cannot happen, so the cluster makes a promise. */
+interface Risks {
   /** An acknowledged write may be gone in the end. */
   readonly loses: string | null;
   /** A session may see older data than before. */
@@ -24,57 +30,64 @@ interface Doubts {
   readonly reorders: string | null;
   /** The winner of a conflict may not fit the order of causes across keys. */
   readonly misorders: string | null;
+  /** Nodes with the same changes may show different values. */
   readonly diverges: string | null;
 }
 
-function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): Doubts {
+function findRisks({ setup, model, happened, sessionsStayed }: RecordedLoad): Risks {
   const { options, troubles } = setup;
   const policy = policyIn(options);
   const { order, followsCauses, showsAll } = rowOfPolicy(policy);
   const has = (...names: EventName[]): boolean => happened.some(({ name }) => isOneOf(name, ...names));
+
   // Each element of a set is a key that is written once, and counters merge.
-  const competes = model !== 'set' && model !== 'counter';
-  const gone = findReason(
+  const writesCompete = model !== 'set' && model !== 'counter';
+  const dataLoss = findReason(
     [has('reset'), 'the cluster began anew'],
     [happened.some((one) => diskLossBy(one) !== null), 'a disk lost writes, and replication is asynchronous'],
   );
-  const combines = findReason([
-    competes && order === undefined && !showsAll,
+  const mergesValues = findReason([
+    writesCompete && order === undefined && !showsAll,
     `conflict=${policy} makes values that no client wrote`,
   ]);
-  const eager = findReason([
-    competes && options['eager'] === 'on',
+  const dependsOnArrival = findReason([
+    writesCompete && options['eager'] === 'on',
     'with eager=on the winner depends on the order of arrival',
   ]);
+
   const forgets = findReason(
-    [true, gone ?? combines ?? eager],
+    [true, dataLoss ?? mergesValues ?? dependsOnArrival],
     [!sessionsStayed, 'sessions used more than one node, and replication is asynchronous'],
     [has('promoted', 'rewound', 'snapshot-installed'), 'a region changed its leader'],
-    [competes && !followsCauses && !showsAll, `conflict=${policy} does not order writes by their causes`],
+    [
+      writesCompete && !followsCauses && !showsAll,
+      `conflict=${policy} does not order writes by their causes`,
+    ],
   );
   const misorders = findReason([has('stamp-ignored'), 'a clock was further ahead than max-skew']);
   return {
     loses: findReason(
-      [true, gone ?? combines],
-      [competes && !showsAll, `conflict=${policy} shows only one of several concurrent writes`],
+      [true, dataLoss ?? mergesValues],
+      [writesCompete && !showsAll, `conflict=${policy} shows only one of several concurrent writes`],
       [
         troubles.includes('stranded' satisfies RegionTrouble) || has('snapshot-installed'),
         'a replaced leader may have trimmed writes that only it had',
       ],
     ),
-    forgets: forgets ?? (competes ? misorders : null),
+    forgets: forgets ?? (writesCompete ? misorders : null),
     reorders:
       forgets ??
       findReason([options['causal'] === 'off', 'with causal=off a change can overtake its causes']),
     misorders,
-    diverges: eager ?? findReason([has('reset'), gone]),
+    diverges: dependsOnArrival ?? findReason([has('reset'), dataLoss]),
   };
 }
 
-type Rule = (doubts: Doubts) => Promised;
+type Rule = (risks: Risks) => Promised;
 
-function unless(doubt: string | null, why: string): Promised {
-  return doubt === null ? promised(why) : allowed(doubt);
+/** Promises a claim for the reason `why`, unless there is a risk. */
+function unless(risk: string | null, why: string): Promised {
+  return risk === null ? promised(why) : allowed(risk);
 }
 
 const noOrder: Rule = () => allowed('each leader applies concurrent writes in an order of its own');
@@ -103,7 +116,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   'writes-follow-reads': ofCauses,
   'consistent-prefix': noOrder,
   'lost-writes': keepsWrites,
-  'lost-updates': (doubts) => ({ ...keepsWrites(doubts), inTheEnd: true }),
+  'lost-updates': (risks) => ({ ...keepsWrites(risks), inTheEnd: true }),
   convergence: ({ diverges }) => unless(diverges, 'nodes with the same changes show the same values'),
   staleness: () => allowed('leaders replicate asynchronously'),
 };
@@ -117,13 +130,13 @@ const endingEvents: readonly EventName[] = [
   ...meshEndingEvents,
 ];
 
-/** The promises of multi-leader replication. They follow from the conflict policy, and from where sessions went. */
 export const multiLeaderPromises: ModePromises = {
   permanent: [],
   isEnding: (event) => isOneOf(event.name, ...endingEvents) || diskLossBy(event) !== null,
   of(load) {
+    // Database servers have rules of their own.
     if (load.setup.engine !== undefined) return (claim) => judgeMeshClaim(load, claim);
-    const doubts = findDoubts(load);
-    return (claim) => rules[claim](doubts);
+    const risks = findRisks(load);
+    return (claim) => rules[claim](risks);
   },
 };

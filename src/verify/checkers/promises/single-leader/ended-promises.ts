@@ -1,3 +1,12 @@
+/**
+ * Replays the events of a single-leader cluster during a load, to find those that ended its promises. For a cluster with
+ * `--sync none`:
+ *
+ *     n2 is promoted, and the leader n1 hands over      `moved`
+ *     n1 is killed, and n2 is promoted                  `moved`, `discarded` and `lost`
+ *
+ * If n2 had to hold each write before it was acknowledged, the second case would not set `lost`.
+ */
 import type { Happening, ClusterSetup } from '../../../history/setup.ts';
 import { diskLossBy } from '../../../../replication/events/disk-loss.ts';
 import { copiesRequired, type Copies } from '../../../../replication/single-leader/ack-rule.ts';
@@ -8,7 +17,7 @@ import type { HappenedEvent } from '../promise.ts';
 import { peekFields, isOneOf, type EventName } from '../../../../replication/events/event.ts';
 import type { FailoverCourse } from './failover-course.ts';
 
-/** The events that ended promises of a cluster with one leader for each shard, as clauses; null: there was none. */
+/** Each text is a clause that names the first event with this effect. Null: there was none. */
 export interface EndedPromises {
   /** Another node became the leader. */
   readonly moved: string | null;
@@ -22,7 +31,7 @@ export interface EndedPromises {
   readonly isEverywhere: boolean;
 }
 
-const none: Copies = { count: 0, node: null };
+const noCopies: Copies = { count: 0, node: null };
 
 const otherEvents: readonly EventName[] = [
   'promote',
@@ -47,12 +56,12 @@ export function endedPromisesOf(
   happened: readonly Happening[],
   failovers: FailoverCourse,
 ): EndedPromises {
-  const replay = new Replay(setup, nodes, failovers);
-  for (const one of happened) replay.add(one);
-  return replay.course();
+  const replay = new EventReplay(setup, nodes, failovers);
+  for (const event of happened) replay.add(event);
+  return replay.result();
 }
 
-class Replay {
+class EventReplay {
   readonly #nodes: readonly string[];
   readonly #leaders: (string | null)[];
   /** Nodes that are not running. */
@@ -61,7 +70,12 @@ class Replay {
   readonly #failovers: FailoverCourse;
   /** Nodes that led before. A write that they acknowledged may be on no later leader yet. */
   readonly #formerLeaders = new Set<string | null>();
+  /**
+   * The copies on followers that every acknowledged write has for certain: their `count`, and one `node` that must be
+   * among them.
+   */
   #copies: Copies;
+  /** Followers have always applied a write before they confirmed it (`--ack applied`). */
   #isApplied: boolean;
   #moved: string | null = null;
   #discarded: string | null = null;
@@ -74,7 +88,7 @@ class Replay {
     this.#nodes = nodes;
     this.#leaders = writers.map(([leader]) => leader ?? null);
     this.#down = new Set(down);
-    this.#copies = troubles.includes('degraded') ? none : this.#requiredCopies(options['sync'] ?? 'none');
+    this.#copies = troubles.includes('degraded') ? noCopies : this.#requiredCopies(options['sync'] ?? 'none');
     this.#isApplied = options['ack'] === 'applied' && !failovers.haveMembersChanged;
     if (roles.includes('leader.old'))
       this.#takeOver(
@@ -83,7 +97,7 @@ class Replay {
       );
   }
 
-  course(): EndedPromises {
+  result(): EndedPromises {
     return {
       moved: this.#moved,
       discarded: this.#discarded,
@@ -96,17 +110,18 @@ class Replay {
   add(event: Happening): void {
     const { name, node, fields } = event;
     const { sync, ack } = fields;
-    const [order, choice] = [peekFields(event, 'promote'), peekFields(event, 'failover-chosen')];
     if (isOneOf(name, 'reset')) this.#recordLoss('the cluster began anew');
-    if (isOneOf(name, 'sync-degraded')) this.#copies = none;
+    if (isOneOf(name, 'sync-degraded')) this.#copies = noCopies;
     // Later writes may be on another follower than earlier ones.
     if (isOneOf(name, 'designated')) this.#weaken({ count: 1, node: null });
     if (isOneOf(name, 'set') && typeof sync === 'string') this.#weaken(this.#requiredCopies(sync));
     if (isOneOf(name, 'set') && ack !== undefined) this.#isApplied &&= ack === 'applied';
     if (node === null) return;
+
     const runs = isRunningAfter(name);
     if (runs === false) this.#down.add(node);
     if (runs === true) this.#down.delete(node);
+
     // The removed disk may have held the only copy beside that of the leader.
     if (isOneOf(name, 'node-removed')) this.#lostDisks.add(node);
     const loss = diskLossBy(event);
@@ -118,18 +133,25 @@ class Replay {
       if (this.#mayHaveNoCopy())
         this.#recordLoss(`${again}, and no other had to hold every acknowledged write`);
     }
-    const named = (order ?? choice)?.shard;
+
+    const promotion = peekFields(event, 'promote');
+    const election = peekFields(event, 'failover-chosen');
+    const named = (promotion ?? election)?.shard;
     const shard = typeof named === 'number' ? named : 0;
-    if (order !== undefined) this.#promote(node, shard, order.force === true, order.handover !== false);
-    if (choice !== undefined) {
+    if (promotion !== undefined)
+      this.#promote(node, shard, promotion.force === true, promotion.handover !== false);
+    if (election !== undefined) {
       this.#formerLeaders.add(this.#leaders[shard] ?? null);
       this.#leaders[shard] = node;
       if (this.#copies.node === node) this.#weaken({ count: 1, node: null });
-      this.#takeOver(`${node} took over`, choice.by === 'quorum' ? 'quorum' : 'naive');
+      this.#takeOver(`${node} took over`, election.by === 'quorum' ? 'quorum' : 'naive');
     }
   }
 
-  /** Events do not show which nodes took part in the choice of the leader, so only the settings count. */
+  /**
+   * An automatic failover. Events do not show which nodes took part in the choice of the leader, so only the settings
+   * count.
+   */
   #takeOver(how: string, failover: FailoverSettings['failover']): void {
     this.#moved ??= how;
     this.#discarded ??= `${how}, and reads may have shown an old state, or writes that were given up`;
@@ -143,7 +165,7 @@ class Replay {
    */
   #mayHaveNoCopy(): boolean {
     const { count, node } = this.#copies;
-    const isGone = (one: string | null): boolean => one === null || this.#lostDisks.has(one);
+    const isGone = (holder: string | null): boolean => holder === null || this.#lostDisks.has(holder);
     return (
       [...this.#leaders, ...this.#formerLeaders].some(isGone) && this.#lostDisks.size > count && isGone(node)
     );
@@ -155,25 +177,29 @@ class Replay {
    * any node can become the leader: a write is kept for certain only if that node had to hold it.
    */
   #promote(node: string, shard: number, force: boolean, mayHandOver: boolean): void {
-    const old = this.#leaders[shard] ?? null;
-    if (old === node) return;
+    const oldLeader = this.#leaders[shard] ?? null;
+    if (oldLeader === node) return;
     this.#leaders[shard] = node;
     this.#moved ??= `${node} became the leader`;
-    const isGone = (one: string): boolean => this.#down.has(one) || this.#lostDisks.has(one);
-    const { count, node: named } = this.#copies;
-    if (force || !mayHandOver || old === null || isGone(old)) {
-      const how = `${node} became the leader ${force ? 'by force' : `without ${old ?? 'an old one'}`}`;
+
+    const isGone = (other: string): boolean => this.#down.has(other) || this.#lostDisks.has(other);
+    const { count, node: requiredNode } = this.#copies;
+    if (force || !mayHandOver || oldLeader === null || isGone(oldLeader)) {
+      const how = `${node} became the leader ${force ? 'by force' : `without ${oldLeader ?? 'an old one'}`}`;
       this.#discarded ??= `${how}, and what only others had was given up`;
-      const gone = this.#nodes.filter((one) => one !== old && isGone(one));
-      const isAnyLeft = named === null ? gone.length < count : !gone.includes(named);
-      const hadToHold = (count >= this.#nodes.length - 1 || named === node) && !this.#lostDisks.has(node);
-      const isCounted = !this.#failovers.haveMembersChanged;
+
+      const goneFollowers = this.#nodes.filter((other) => other !== oldLeader && isGone(other));
+      const isHolderLeft =
+        requiredNode === null ? goneFollowers.length < count : !goneFollowers.includes(requiredNode);
+      const hadToHold =
+        (count >= this.#nodes.length - 1 || requiredNode === node) && !this.#lostDisks.has(node);
       // A leader that runs on can acknowledge more writes after the choice, as if the choice had been forced.
-      const isBlind = force || (old !== null && !isGone(old));
-      const isKept = this.#failovers.isSafeByVotes || (isCounted && (isBlind ? hadToHold : isAnyLeft));
-      if (!isKept) this.#lost ??= `${how}, which did not have to hold every acknowledged write`;
+      const actsAsForced = force || (oldLeader !== null && !isGone(oldLeader));
+      const isSafeByCopies = !this.#failovers.haveMembersChanged && (actsAsForced ? hadToHold : isHolderLeft);
+      if (!isSafeByCopies && !this.#failovers.isSafeByVotes)
+        this.#lost ??= `${how}, which did not have to hold every acknowledged write`;
     }
-    if (named === node) this.#copies = { count, node: null };
+    if (requiredNode === node) this.#copies = { count, node: null };
   }
 
   #recordLoss(why: string): void {

@@ -1,3 +1,9 @@
+/**
+ * Decides whether an automatic failover during a load may have lost acknowledged writes. It collects all settings and
+ * cluster sizes that were in force at some time. A change reaches each node at another time, and a failover can take it
+ * back, so a promise must hold for every combination of them. If a load begins with `--sync none` and then sets
+ * `--sync all`, a failover at any time may lose writes.
+ */
 import { diskLossBy } from '../../../../replication/events/disk-loss.ts';
 import { mayLoseWrites } from '../../../../replication/single-leader/loss-promise.ts';
 import {
@@ -10,10 +16,6 @@ import { peekFields, isOneOf } from '../../../../replication/events/event.ts';
 
 type Failover = SingleLeaderSettings['failover'];
 
-/**
- * All settings and cluster sizes that were in force at some time during a load. A change reaches each node at another
- * time, and a failover can take it back. So a promise must hold for every combination of them.
- */
 export class FailoverCourse {
   readonly #settings: SingleLeaderSettings[];
   readonly #sizes: Set<number>;
@@ -27,6 +29,7 @@ export class FailoverCourse {
     this.#sizes = new Set([members.size]);
     // A node that is still joining does not count yet.
     if (troubles.includes('joining')) this.#sizes.add(members.size - 1);
+
     for (const event of happened) {
       const { name, fields } = event;
       const { change, node } = peekFields(event, 'members') ?? {};
@@ -57,16 +60,20 @@ export class FailoverCourse {
   /** Why a failover of this kind may have lost acknowledged writes, as a clause; null if it cannot have. */
   findRisk(failover: Failover): string | null {
     for (const settings of this.#settings) {
-      const size = [...this.#sizes].find((one) => mayLoseWrites({ ...settings, failover }, one));
+      const size = [...this.#sizes].find((nodeCount) => mayLoseWrites({ ...settings, failover }, nodeCount));
       if (size === undefined) continue;
       const rule =
         settings.onSyncLost === 'degrade' ? '--on-sync-lost degrade' : `--sync ${formatSync(settings.sync)}`;
       return `${failover} failover may lose writes with ${rule} on ${size} nodes`;
     }
+
+    // A forced promotion or a restored disk ends the promise in any case.
     const promotions = this.#happened.flatMap((event) => peekFields(event, 'promote') ?? []);
     const diskLosses = this.#happened.flatMap((event) => diskLossBy(event) ?? []);
     if (promotions.some(({ force }) => force === true)) return 'a promotion was forced';
     if (diskLosses.some((loss) => loss !== 'empty')) return 'a disk went back to an earlier state';
+
+    // Only quorum failover keeps it through wiped disks and changed members.
     if (failover === 'quorum' && this.wasAlways('failover', 'quorum')) return null;
     if (diskLosses.length > 0) return 'a node with an empty disk may have taken part';
     if (this.haveMembersChanged) return 'the members changed without quorum failover';
@@ -74,7 +81,7 @@ export class FailoverCourse {
   }
 }
 
-/** An unknown setting counts as its default. */
+/** The fields that are texts. A setting that is not among them counts as its default. */
 function textsIn(fields: Happening['fields']): Record<string, string> {
   return Object.fromEntries(
     Object.entries(fields).filter((field): field is [string, string] => typeof field[1] === 'string'),

@@ -1,3 +1,12 @@
+/**
+ * Says which claims a single-leader cluster has promised to a load. The leader puts all writes into one order, and every
+ * node applies them in that order. The rest depends on where reads went, and on what happened to the leader:
+ *
+ *     all reads at the one leader                      every claim
+ *     reads at followers                               `consistent-prefix`, but not `read-your-writes`
+ *     the same with `--guarantee read-your-writes`     both
+ *     a leader was replaced without handing over       no claim about reads, unless quorum failover and barriers were on
+ */
 import type { ClusterSetup, Happening } from '../../../history/setup.ts';
 import type { ClaimName } from '../../checkers.ts';
 import { allowed, promised, type ModePromises, type Promised } from '../promise.ts';
@@ -9,43 +18,43 @@ import { FailoverCourse } from './failover-course.ts';
 interface Facts extends EndedPromises {
   readonly shards: number;
   /** Why the cluster behaved like a single copy of the data; null if it did not have to. */
-  readonly oneCopy: string | null;
+  readonly whyOneCopy: string | null;
   /** Why nodes may keep different logs for ever; null if they may not. */
-  readonly apart: string | null;
+  readonly whyDiverging: string | null;
   /** Why a read may show an earlier state. */
-  readonly behind: string;
-  /** Sessions read what they wrote. */
-  readonly seesOwn: boolean;
-  /** Sessions read nothing older than they read before. */
-  readonly neverBack: boolean;
+  readonly whyStale: string;
+  readonly readsOwnWrites: boolean;
+  readonly readsMonotonically: boolean;
 }
 
 function factsOf(
   { read, shards, guarantees, writers }: ClusterSetup,
   nodes: readonly string[],
-  course: EndedPromises,
+  ended: EndedPromises,
   failovers: FailoverCourse,
 ): Facts {
-  const { moved, replaced, lost } = course;
-  const isNode = nodes.includes(read);
+  const { moved, replaced, lost } = ended;
+  const readsOneNode = nodes.includes(read);
   const asksLeader = read === 'leader' || read === '@leader';
   const meetsLeader =
     (nodes.length === 1 && !failovers.haveMembersChanged) || writers.every(([leader]) => leader === read);
-  // Reads at a chosen node skip the read level, so they do not get its promises.
+  // Reads at a node that `--read` chooses skip the read level, so they never get its promises.
   const skipsLevel = !asksLeader && !failovers.wasAlways('readLevel', 'local');
   const readsLeader = asksLeader || (meetsLeader && !skipsLevel);
-  const isEverywhere = course.isEverywhere && replaced === null;
+
+  // With `--sync all --ack applied`, every follower has a write before it is acknowledged.
+  const isEverywhere = ended.isEverywhere && replaced === null;
   return {
-    ...course,
+    ...ended,
     isEverywhere,
     shards,
-    oneCopy: readsLeader && lost === null ? explainOneCopy(moved, failovers) : null,
-    apart: course.discarded === null ? null : explainApart(failovers),
-    behind: readsLeader
+    whyOneCopy: readsLeader && lost === null ? explainOneCopy(moved, failovers) : null,
+    whyDiverging: ended.discarded === null ? null : explainApart(failovers),
+    whyStale: readsLeader
       ? `${moved}, and a client may read at the old leader until it hears of that`
-      : `reads go to ${isNode ? read : (readPolicyWords[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
-    seesOwn: isEverywhere || guarantees.includes('read-your-writes'),
-    neverBack: (isNode && replaced === null) || guarantees.includes('monotonic-reads'),
+      : `reads go to ${readsOneNode ? read : (readPolicyWords[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
+    readsOwnWrites: isEverywhere || guarantees.includes('read-your-writes'),
+    readsMonotonically: (readsOneNode && replaced === null) || guarantees.includes('monotonic-reads'),
   };
 }
 
@@ -71,15 +80,17 @@ type Rule = (facts: Facts) => Promised;
  */
 function ofReads(elsewhere: Rule): Rule {
   return (facts) => {
-    if (facts.oneCopy !== null) return promised(facts.oneCopy);
+    if (facts.whyOneCopy !== null) return promised(facts.whyOneCopy);
     return facts.discarded === null ? elsewhere(facts) : allowed(facts.discarded);
   };
 }
 
-const onlyAtOneLeader = ofReads(({ behind }) => allowed(behind));
+const onlyAtOneLeader = ofReads(({ whyStale }) => allowed(whyStale));
 
+/** The isolation levels that ignore real time hold at every node, however far it lags. */
 const ofCommits = ofReads(() => promised('every node applies writes in the order of the log'));
 
+/** The claims about the order of writes need one log, and no node that restarted with another disk. */
 const ofLogOrder = ofReads(({ replaced, shards }) => {
   if (replaced !== null) return allowed(replaced);
   return shards === 1
@@ -87,19 +98,16 @@ const ofLogOrder = ofReads(({ replaced, shards }) => {
     : allowed('each shard has a log of its own, and a node may have more of one than of another');
 });
 
-const ofCauses = ofReads(({ shards, seesOwn, neverBack, behind }) =>
-  shards === 1 && seesOwn && neverBack
+/** The causal claims need one log, and both session guarantees. */
+const ofCauses = ofReads(({ shards, readsOwnWrites, readsMonotonically, whyStale }) =>
+  shards === 1 && readsOwnWrites && readsMonotonically
     ? promised('sessions see what they wrote and read, in the order of one log')
-    : allowed(behind),
+    : allowed(whyStale),
 );
 
 const keepsWrites: Rule = ({ lost }) =>
   lost === null ? promised('nothing happened that loses acknowledged writes') : allowed(lost);
 
-/**
- * The leader puts all writes into one order, and every node applies them in this order. Reads at followers may show an
- * earlier state, and sessions get the guarantees that they asked for.
- */
 const rules: Readonly<Record<ClaimName, Rule>> = {
   linearizable: onlyAtOneLeader,
   sequential: onlyAtOneLeader,
@@ -110,24 +118,29 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   serializable: ofCommits,
   'snapshot-isolation': ofCommits,
   'read-committed': ofCommits,
-  'read-your-writes': ofReads(({ seesOwn, behind }) =>
-    seesOwn ? promised('sessions see their own writes') : allowed(behind),
+  'read-your-writes': ofReads(({ readsOwnWrites, whyStale }) =>
+    readsOwnWrites ? promised('sessions see their own writes') : allowed(whyStale),
   ),
-  'monotonic-reads': ofReads(({ neverBack, behind }) =>
-    neverBack ? promised('sessions never read anything older than before') : allowed(behind),
+  'monotonic-reads': ofReads(({ readsMonotonically, whyStale }) =>
+    readsMonotonically ? promised('sessions never read anything older than before') : allowed(whyStale),
   ),
   'monotonic-writes': ofLogOrder,
   'writes-follow-reads': ofLogOrder,
   'consistent-prefix': ofLogOrder,
   'lost-writes': keepsWrites,
   'lost-updates': (facts) => {
-    const kept = keepsWrites(facts);
-    return kept.state === 'allowed' || facts.oneCopy !== null ? kept : { ...kept, inTheEnd: true };
+    const promise = keepsWrites(facts);
+    // Reads at followers may lag, so only the final reads have to show all updates.
+    return promise.state === 'allowed' || facts.whyOneCopy !== null
+      ? promise
+      : { ...promise, inTheEnd: true };
   },
-  convergence: ({ apart }) =>
-    apart === null ? promised('every follower ends with the log of the leader') : allowed(apart),
-  staleness: ofReads(({ isEverywhere, behind }) =>
-    isEverywhere ? promised('every follower applies a write before it is acknowledged') : allowed(behind),
+  convergence: ({ whyDiverging }) =>
+    whyDiverging === null
+      ? promised('every follower ends with the log of the leader')
+      : allowed(whyDiverging),
+  staleness: ofReads(({ isEverywhere, whyStale }) =>
+    isEverywhere ? promised('every follower applies a write before it is acknowledged') : allowed(whyStale),
   ),
 };
 
@@ -138,13 +151,12 @@ const readPolicyWords: Readonly<Record<string, string>> = {
   sticky: 'one node for each user',
 };
 
-/** The promises of single-leader replication. */
 export const singleLeaderPromises: ModePromises = {
   permanent: ['convergence'],
   isEnding: canEndPromises,
   of(load) {
-    const doubt = doubtEnginePromises(load.setup, load.happened);
-    if (doubt !== null) return () => ({ state: 'unknown', why: doubt });
+    const whyUnknown = explainUnknownPromises(load.setup, load.happened);
+    if (whyUnknown !== null) return () => ({ state: 'unknown', why: whyUnknown });
     // The options of a real engine have other values than those of the built-in nodes, so no promise rests on them.
     const { setup, nodes, happened } =
       load.setup.engine === undefined
@@ -160,7 +172,7 @@ export const singleLeaderPromises: ModePromises = {
  * The rules of the built-in nodes say nothing about the failovers and restarts of a real engine. The result
  * says why its promises are not known; null: the same node took all writes, and the rules for that case hold.
  */
-function doubtEnginePromises(
+function explainUnknownPromises(
   { engine, writers, down }: ClusterSetup,
   happened: readonly Happening[],
 ): string | null {
