@@ -1,3 +1,12 @@
+/**
+ * Checks all claims that fit a history, and builds the report that `replab check` and `replab report` show. Each claim
+ * gets a verdict, and the history gets one from them all:
+ *
+ *     lost-writes     valid       promised by the cluster's settings
+ *     linearizable    violated    not promised, so it does not count    the history is `valid`
+ *
+ * A *load* is a run of many clients. Only its history records the settings from which promises follow.
+ */
 import { type Checker, type CutShort, type Figures, type Finding, deadline, timeIsUp } from './checker.ts';
 import { checkers } from './checkers.ts';
 import { judgeHistory, reasonNotApplicable } from './judge.ts';
@@ -27,6 +36,7 @@ export interface CheckRequest {
   readonly budgetMs: number;
   /** A witness may use the rest of the budget, and not only as much time as its verdict took. */
   readonly shrink?: boolean;
+  /** Also return the history in the format of Elle. */
   readonly exported: boolean;
   /** Absent unless the history belongs to a running cluster with a single leader. */
   readonly writeOutcomes?: WriteOutcomes | undefined;
@@ -77,6 +87,7 @@ export interface CheckReport {
   /** Null if the keys are of several kinds. */
   readonly model: SubjectKind | null;
   readonly transactions: boolean;
+  /** The values were `[key value]` tuples of jepsen.independent. */
   readonly keyed: boolean;
   /** The last line is incomplete, because the process that wrote it was killed. */
   readonly torn: boolean;
@@ -117,40 +128,15 @@ export function checkHistory(
   const exported = request.exported ? exportOf(subjectOf(history, options)) : null;
   const { parts, unjudged } = partsOf(history, options);
   const subjects = parts.map(({ subject }) => subject);
-  const madeFor = history.header.claims;
-  const fits = (checker: Checker, subject: Subject): boolean =>
-    reasonNotApplicable(checker, subject) === null &&
-    (madeFor === undefined || madeFor.includes(checker.name));
-  const asked = addWriteOutcomes(checkers, history, request.writeOutcomes).flatMap((checker) =>
-    parts
-      .filter(({ subject }) =>
-        request.claims === null ? fits(checker, subject) : request.claims.includes(checker.name),
-      )
-      .map((part) => ({ checker, ...part })),
-  );
-  const promisedBy = request.claims === null ? promisesOf(history) : null;
-  const lacksStart =
-    history.header.hadData === true && request.initial === undefined && mayUseOlderData(history.operations);
-  const { writeOutcomes } = request;
-  const claims = asked.map(({ checker, subject, keys }) => {
-    progress(`checking ${checker.name}`);
-    const promise = excuseLaterLoss(checker, promisedBy?.(checker.name) ?? null, history, writeOutcomes);
-    // The counter of the user's own program may be behind until the end, as in Maelstrom.
-    const isEventual =
-      history.header.setup?.mode === 'custom' && subject.kind === 'counter' && request.claims === null;
-    const judged = promise?.inTheEnd === true || isEventual ? inTheEnd(subject) : subject;
-    const onViolated = (): void => {
-      if (!lacksStart)
-        progress(`${checker.name} does not hold; looking for the fewest operations that show it`);
-    };
-    const claim = { ...claimOf(checker, promise, judged, request, now, onViolated), keys };
-    if (claim.verdict === 'violated' && lacksStart) return { ...claim, ...olderDataClaim };
-    return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
-  });
+
+  const claims = checkClaims(history, request, parts, now, progress);
+  const verdict = verdictOf(claims, request.claims !== null);
+  const isIncomplete =
+    lacksInitialValues(history, request) || unjudged.length > 0 || spansParts(request.claims ?? [], parts);
+
   const outcomes = { ok: 0, fail: 0, info: 0 };
   for (const { outcome } of history.operations) outcomes[outcome] += 1;
-  const held = subjects.map(initialValueShown).find((one) => one !== undefined);
-  const verdict = verdictOf(claims, request.claims !== null);
+  const held = subjects.map(initialValueShown).find((value) => value !== undefined);
   const report = {
     file: request.file,
     model: subjects.length === 1 ? subjects[0]!.kind : null,
@@ -163,18 +149,62 @@ export function checkHistory(
     keys: unjudged.length + countKeys(subjects),
     unjudged,
     heldAtFirst: held === undefined ? null : JSON.stringify(held),
-    verdict:
-      verdict === 'valid' && (lacksStart || unjudged.length > 0 || isAcross(request.claims ?? [], parts))
-        ? ('unknown' as const)
-        : verdict,
+    verdict: verdict === 'valid' && isIncomplete ? ('unknown' as const) : verdict,
     claims,
   };
   return { report, exported };
 }
 
+/** Checks each wanted claim on each part of the history, which has the keys of one kind. */
+function checkClaims(
+  history: History,
+  request: CheckRequest,
+  parts: Parts['parts'],
+  now: () => number,
+  progress: (line: string) => void,
+): readonly CheckedClaim[] {
+  const { header } = history;
+  const { writeOutcomes } = request;
+  const isWanted = (checker: Checker, subject: Subject): boolean => {
+    if (request.claims !== null) return request.claims.includes(checker.name);
+    return reasonNotApplicable(checker, subject) === null && (header.claims?.includes(checker.name) ?? true);
+  };
+  const promisedBy = request.claims === null ? promisesOf(history) : null;
+  const lacksInitial = lacksInitialValues(history, request);
+
+  const claims: CheckedClaim[] = [];
+  for (const checker of addWriteOutcomes(checkers, history, writeOutcomes)) {
+    for (const { subject, keys } of parts.filter((part) => isWanted(checker, part.subject))) {
+      progress(`checking ${checker.name}`);
+      const promise = excuseLaterLoss(checker, promisedBy?.(checker.name) ?? null, history, writeOutcomes);
+      // The counter of the user's own program may be behind until the end, as in Maelstrom.
+      const isEventual =
+        header.setup?.mode === 'custom' && subject.kind === 'counter' && request.claims === null;
+      const judged = promise?.inTheEnd === true || isEventual ? withOnlyFinalReads(subject) : subject;
+      const onViolated = (): void => {
+        if (!lacksInitial)
+          progress(`${checker.name} does not hold; looking for the fewest operations that show it`);
+      };
+
+      const claim = { ...claimOf(checker, promise, judged, request, now, onViolated), keys };
+      if (claim.verdict === 'violated' && lacksInitial) claims.push({ ...claim, ...olderDataClaim });
+      else if (claim.verdict === 'valid' && history.lacksOutcome === true)
+        claims.push({ ...claim, ...tornClaim });
+      else claims.push(claim);
+    }
+  }
+  return claims;
+}
+
+/** Whether the keys had values before the history that it does not record, and that its operations may depend on. */
+function lacksInitialValues({ header, operations }: History, request: CheckRequest): boolean {
+  return header.hadData === true && request.initial === undefined && mayUseOlderData(operations);
+}
+
 function countKeys(subjects: readonly Subject[]): number {
   const keys = new Set<string>();
-  for (const { steps } of subjects) for (const own of steps) for (const { key } of own) keys.add(key);
+  for (const { steps } of subjects)
+    for (const ofOperation of steps) for (const { key } of ofOperation) keys.add(key);
   return keys.size;
 }
 
@@ -193,11 +223,11 @@ function mayUseOlderData(operations: readonly Operation[]): boolean {
       .toReversed()
       .map(({ key, input, start }) => [JSON.stringify([key, input]), start]),
   );
-  return operations.some(({ f, key, output, end }) =>
-    f === 'read'
-      ? output !== null && (firstWrites.get(JSON.stringify([key, output])) ?? Infinity) > end
-      : f !== 'write' && f !== 'delete',
-  );
+  return operations.some(({ f, key, output, end }) => {
+    if (f !== 'read') return f !== 'write' && f !== 'delete';
+    const writtenAt = firstWrites.get(JSON.stringify([key, output])) ?? Infinity;
+    return output !== null && writtenAt > end;
+  });
 }
 
 const tornClaim = {
@@ -229,7 +259,7 @@ const ofEachKey: readonly string[] = [
 ];
 
 /** True if one of these claims is about the order between keys that were checked separately. */
-function isAcross(claims: readonly string[], parts: Parts['parts']): boolean {
+function spansParts(claims: readonly string[], parts: Parts['parts']): boolean {
   return parts.length > 1 && claims.some((name) => !ofEachKey.includes(name));
 }
 
@@ -237,8 +267,7 @@ function exportOf({ kind, operations }: Subject): string {
   return writeElle(operations, kind === 'list' ? 'list-append' : 'rw-register');
 }
 
-/** Removes all reads except the final ones. */
-function inTheEnd(subject: Subject): Subject {
+function withOnlyFinalReads(subject: Subject): Subject {
   const isRead = ({ id }: Operation): boolean => subject.steps[id]!.every(({ kind }) => kind === 'read');
   return { ...subject, operations: subject.operations.filter((one) => one.final || !isRead(one)) };
 }

@@ -1,3 +1,10 @@
+/**
+ * The contract of a checker, which decides one *claim* about a history, such as linearizability. It returns a `Finding`:
+ *
+ *     write x=1, read x → 1      `valid`, with the number of observations that could have shown a violation
+ *     write x=1, read x → nil    `violated`, with a *witness*: the few operations that contradict the claim
+ *     write x=1                  `unknown` in the end, because no read tests the claim
+ */
 import type { Operation } from '../history/operation.ts';
 import type { SubjectKind, Subject } from './subject.ts';
 
@@ -8,10 +15,13 @@ export type OutOfTime = () => boolean;
 export interface Witness {
   /** The name of the anomaly in the literature, such as `G1a`; null if the name of the claim says enough. */
   readonly anomaly: string | null;
-  /** Sentences that explain the contradiction. They name operations as the lanes do. */
+  /** Sentences that explain the contradiction. They name operations by the same labels as the drawing of the witness. */
   readonly why: readonly string[];
   readonly operations: readonly Operation[];
-  /** A search names all that it tried. This leaves out operations, which takes more searches than the verdict did. */
+  /**
+   * A search names all operations that it tried. This returns a smaller witness. It takes more searches, so it runs
+   * after the verdict.
+   */
   readonly shrink?: (outOfTime: OutOfTime) => Witness;
   readonly cutShort?: CutShort;
 }
@@ -40,20 +50,23 @@ export type Finding =
     }
   | { readonly verdict: 'unknown'; readonly reason: string; readonly figures?: Figures };
 
-/** A claim about a history, and how it is decided. One file each; the table is `checkers.ts`. */
+/** A claim about a history, and how it is decided. Each has its own file, and an entry in `checkers.ts`. */
 export interface Checker {
   readonly name: string;
   /** One exact sentence that is true for valid histories, and false for all others. */
   readonly claim: string;
+  /** The publication that defines the claim. */
   readonly source: string;
+  /** The types of keys that the claim is about. */
   readonly takes: readonly SubjectKind[];
   /** Whether the claim is also about transactions, and not only about operations of one step. */
   readonly transactions: boolean;
   /**
-   * Kinds for which the claim is about transactions only, because other claims are about single operations on them.
+   * For these types of keys, the claim applies only if the history has transactions. Other claims cover their single
+   * operations.
    */
   readonly transactionsOnly?: readonly SubjectKind[];
-  /** Its witness is small already, and explains something that a part of the history would not show. */
+  /** The witness is always small, and explains something that a part of the history would not show. So it is not shrunk. */
   readonly isSmall?: true;
   /** A history with fewer observations is not called valid. `of`: describes one observation. */
   readonly minimum: { readonly count: number; readonly of: string };
@@ -71,10 +84,13 @@ export function violated(
   return { verdict: 'violated', witness: { anomaly, why, operations: unique } };
 }
 
-/** A witness names at most so many writes that play the same part in it. */
+/** A witness names at most this many writes that play the same part in it. */
 export const alikeMax = 8;
 
-/** The writes to name if an argument needs that all of them had ended. The last one stands for many. */
+/**
+ * The writes that a witness names if its argument needs all of them to have ended. If they are many, the last stands for
+ * all.
+ */
 export function nameAlike(writes: readonly Operation[]): readonly Operation[] {
   return writes.length <= alikeMax ? writes : [writes.reduce((a, b) => (b.end > a.end ? b : a))];
 }

@@ -40,7 +40,7 @@ const table = {
   staleness,
 } as const satisfies Readonly<Record<string, Checker>>;
 
-/** Tables with a row for each claim use these names as keys, so that the compiler finds a missing row. */
+/** Tables with an entry for each claim use these names as keys, so that the compiler finds a missing entry. */
 export type ClaimName = keyof typeof table;
 
 export const checkers = Object.entries(table).map(([name, checker]) => ({

@@ -1,3 +1,8 @@
+/**
+ * Runs one checker on one history, and applies the rules that all claims share. A violation is shrunk to its fewest
+ * operations. A history with too few observations is `unknown`, and never `valid`: if it has writes but no read, it
+ * proves nothing about linearizability.
+ */
 import { unknown, type Checker, type Finding, type OutOfTime } from './checker.ts';
 import { smallestWitness } from './witness/smallest.ts';
 import type { Subject } from './subject.ts';
@@ -22,11 +27,7 @@ export function reasonNotApplicable(
   return null;
 }
 
-/**
- * Checks a claim. A history with too few observations to show a violation is `unknown`, and not `valid`. A violation
- * is shown by the fewest operations. `onViolated` is called before the search for them, and returns a test of whether that
- * search is late.
- */
+/** `onViolated` is called before the witness is shrunk. It returns a test of whether the shrinking has taken too long. */
 export function judgeHistory(
   checker: Checker,
   subject: Subject,
@@ -35,27 +36,23 @@ export function judgeHistory(
 ): Finding {
   const reason = reasonNotApplicable(checker, subject);
   if (reason !== null) return unknown(reason);
+
   const finding = checker.check(subject, outOfTime);
+  if (finding.verdict === 'unknown') return finding;
   if (finding.verdict === 'violated') {
-    return {
-      ...finding,
-      witness: smallestWitness(checker, subject, finding.witness, outOfTime, onViolated?.()),
-    };
+    const witness = smallestWitness(checker, subject, finding.witness, outOfTime, onViolated?.());
+    return { ...finding, witness };
   }
-  const doubt = finding.verdict === 'valid' ? doubtSiblings(checker, subject, outOfTime) : null;
-  if (doubt !== null) return doubt;
+
+  const undecided = checkWithoutBlindWrites(checker, subject, outOfTime);
+  if (undecided !== null) return undecided;
+
   const { count } = checker.minimum;
-  if (finding.verdict !== 'valid' || finding.seen >= count) return finding;
-  const { of = checker.minimum.of } = finding;
-  const figures = finding.figures === undefined ? {} : { figures: finding.figures };
-  return {
-    ...unknown(
-      finding.seen === 0
-        ? `${tooShort}: it has no ${of}`
-        : `${tooShort}: it has ${finding.seen} ${nounFor(finding.seen, of)}, and this claim needs at least ${count}`,
-    ),
-    ...figures,
-  };
+  if (finding.seen >= count) return finding;
+  const { seen, of = checker.minimum.of, figures } = finding;
+  const has =
+    seen === 0 ? `no ${of}` : `${seen} ${nounFor(seen, of)}, and this claim needs at least ${count}`;
+  return { ...unknown(`${tooShort}: it has ${has}`), ...(figures !== undefined && { figures }) };
 }
 
 /** True if the history has too few operations that test the claim. */
@@ -64,10 +61,11 @@ export function isTooShort({ reason }: { readonly reason: string | null }): bool
 }
 
 /**
- * Outside a load, a missing sibling proves no violation, because any write may have replaced it. But a claim is not known
- * to hold if this is the only explanation. Null: it holds without that.
+ * Outside a load, a missing sibling proves no violation, because a user may have replaced it with a token from
+ * elsewhere. But a claim that holds only for that reason is `unknown`. Null: it also holds if named sessions replace
+ * only what they have seen.
  */
-function doubtSiblings(checker: Checker, subject: Subject, outOfTime: OutOfTime): Finding | null {
+function checkWithoutBlindWrites(checker: Checker, subject: Subject, outOfTime: OutOfTime): Finding | null {
   if (subject.kind !== 'multi-value-register' || subject.blindWrites !== 'all') return null;
   const strict = checker.check({ ...subject, blindWrites: 'unnamed' }, outOfTime);
   if (strict.verdict !== 'violated') return strict.verdict === 'valid' ? null : strict;

@@ -1,3 +1,4 @@
+/** Reads the state of nodes from the events of a cluster that a history records, such as `killed` or `node-removed`. */
 import type { History } from '../history/operation.ts';
 import { isOneOf } from '../../replication/events/event.ts';
 
@@ -7,7 +8,10 @@ export function isRunningAfter(event: string): boolean | null {
   return isOneOf(event, 'started', 'resumed') ? true : null;
 }
 
-/** An added node has a record of its log. A missing record proves nothing, so only an event takes a node away. */
+/**
+ * The nodes at the end of a history: the `first` ones, plus each node whose log the history records, minus the removed
+ * ones. A node without such a record may only have failed to answer, so only the event `node-removed` takes a node away.
+ */
 export function listFinalNodes(
   first: readonly string[],
   { logs = [], happened = [] }: History,

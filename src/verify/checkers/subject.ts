@@ -1,3 +1,13 @@
+/**
+ * Prepares a history for the checkers. The result, a *subject*, has each operation as steps on single keys, and the kind
+ * of these keys, which follows from what was done to them:
+ *
+ *     write x=1, read x → 1       register
+ *     add x 1, read x → [1]       set
+ *     incr x, read x → 1          counter
+ *
+ * Checkers share their work through `oncePerSubject`, so a subject must never change.
+ */
 import { HistoryMistake } from '../history/mistake.ts';
 import type { History, LogRecord, Operation } from '../history/operation.ts';
 import { onlyKey, stepsOf, type KeyStep, type StepKind } from '../history/steps.ts';
@@ -16,7 +26,10 @@ export const kinds = [
   'lock',
 ] as const;
 
-/** The type of a key, which follows from the operations on it. Lists may be used in transactions, as in Elle. */
+/**
+ * The type of a key. Lists may be used in transactions, as in Elle. A multi-value register can have several values
+ * (siblings) at a time, as in a cluster without a leader, where two clients can write without knowledge of each other.
+ */
 export type SubjectKind = (typeof kinds)[number];
 
 /** A history as checkers see it: the steps of each operation, and the type of its keys. */
@@ -38,12 +51,12 @@ export interface Subject {
    */
   readonly marksFinal: boolean;
   /**
-   * The writes of a multi-value register that may replace values which the history does not show their session to have
-   * seen. A load has none. Elsewhere people can pass on what they have seen (`--token`), and clients without a name replace
-   * all values.
+   * Which writes of a multi-value register may replace values that the history does not show their session to have seen.
+   * A load has none. In other histories, people can pass on what they have seen (`--token`), and a client without a name
+   * replaces all values.
    */
   readonly blindWrites: 'none' | 'unnamed' | 'all';
-  /** See `Header.dropsWrites`. */
+  /** The cluster keeps one of several concurrent writes, so it can acknowledge a write that never takes effect. */
   readonly dropsWrites: boolean;
 }
 
@@ -70,33 +83,39 @@ const stepKinds: Readonly<Record<SubjectKind, readonly StepKind[]>> = {
 /** Throws HistoryMistake for a step or a value that the kind does not have. */
 export function subjectOf(history: History, options: SubjectOptions = {}): Subject {
   const { operations, header } = history;
-  const read = operations.map(stepsOf);
+  const rawSteps = operations.map(stepsOf);
+
+  // A refused operation may be one that such keys do not have, so it says nothing about their kind.
+  const happened = operations.filter(({ outcome }) => outcome !== 'fail');
+  let kind =
+    options.kind ??
+    guessKind(
+      happened.flatMap(({ id }) => rawSteps[id]!),
+      happened,
+    );
   const hasSiblings =
     (options.kind === undefined && header.siblings === true) ||
     operations.some(({ output }) => isSiblings(output));
-  // A refused operation may be one that such keys do not have, so it says nothing about them.
-  const happened = operations.filter(({ outcome }) => outcome !== 'fail');
-  const known =
-    options.kind ??
-    guessKind(
-      happened.flatMap(({ id }) => read[id]!),
-      happened,
-    );
-  // A register has one value at a time.
-  const guessed = known === 'register' && hasSiblings ? 'multi-value-register' : known;
+  if (kind === 'register' && hasSiblings) kind = 'multi-value-register';
+
   const initial = options.initial !== undefined ? options.initial : (header.initial ?? null);
-  const grows = guessed === 'string' && options.kind === undefined && (initial ?? '') === '';
-  const lists = grows ? listsIn(read) : null;
-  const [kind, all] = lists === null ? [guessed, read] : (['list', lists] as const);
+  const mayBeList = kind === 'string' && options.kind === undefined && (initial ?? '') === '';
+  const lists = mayBeList ? listsIn(rawSteps) : null;
+  if (lists !== null) kind = 'list';
+
   const isForeign = (step: KeyStep): boolean => !stepKinds[kind].includes(step.kind);
-  const steps = all.map((own, i) => (operations[i]!.outcome === 'fail' && own.some(isForeign) ? [] : own));
+  const steps = (lists ?? rawSteps).map((ofOperation, i) =>
+    operations[i]!.outcome === 'fail' && ofOperation.some(isForeign) ? [] : ofOperation,
+  );
   operations.forEach(({ line }, i) => {
     for (const step of steps[i]!) requireStep(step, kind, line);
   });
+
   const answered = [...new Set(operations.map(({ node }) => node))].filter((node) => node !== null);
   return {
     kind,
-    operations: lists === null ? operations : operations.map((one, i) => withOutput(one, lists[i]!)),
+    operations:
+      lists === null ? operations : operations.map((operation, i) => withOutput(operation, lists[i]!)),
     steps,
     transactional: (header.siblings === true ? happened : operations).some(
       ({ f, id }) => f === 'txn' && steps[id]!.length !== 1,
@@ -111,16 +130,16 @@ export function subjectOf(history: History, options: SubjectOptions = {}): Subje
 }
 
 function guessKind(steps: readonly KeyStep[], operations: readonly Operation[]): SubjectKind {
-  const seen = new Set(steps.map(({ kind }) => kind));
-  if (seen.has('acquire') || seen.has('release')) return 'lock';
-  if (seen.has('append')) {
+  const used = new Set(steps.map(({ kind }) => kind));
+  if (used.has('acquire') || used.has('release')) return 'lock';
+  if (used.has('append')) {
     const isString = ({ kind, value }: KeyStep): boolean => kind === 'read' && typeof value === 'string';
-    return seen.has('write') || steps.some(isString) ? 'string' : 'list';
+    return used.has('write') || steps.some(isString) ? 'string' : 'list';
   }
-  if (seen.has('cas')) return 'cas-register';
+  if (used.has('cas')) return 'cas-register';
   // A read of a register can show a list only if one was written.
-  if (!seen.has('add'))
-    return !seen.has('write') && steps.some(({ value }) => isList(value)) ? 'list' : 'register';
+  if (!used.has('add'))
+    return !used.has('write') && steps.some(({ value }) => isList(value)) ? 'list' : 'register';
   if (operations.some(({ f }) => f === 'incr')) return 'counter';
   const reads = steps.filter(({ kind, value }) => kind === 'read' && value !== null);
   return reads.length > 0 && reads.every(({ value }) => typeof value === 'number') ? 'counter' : 'set';
@@ -136,8 +155,10 @@ function listsIn(steps: readonly (readonly KeyStep[])[]): readonly (readonly Key
   if (!isText || all.some(({ kind }) => kind !== 'read' && kind !== 'append')) return null;
   const pieces = Pieces.of(all.flatMap(({ kind, value }) => (kind === 'append' ? [stringIn(value)] : [])));
   if (pieces === null) return null;
-  return steps.map((own) =>
-    own.map((step) => (step.kind === 'read' ? { ...step, value: pieces.split(stringIn(step.value)) } : step)),
+  return steps.map((ofOperation) =>
+    ofOperation.map((step) =>
+      step.kind === 'read' ? { ...step, value: pieces.split(stringIn(step.value)) } : step,
+    ),
   );
 }
 
@@ -172,14 +193,17 @@ export interface TakenStep<S extends KeyStep = KeyStep> {
 
 /** Computes something once for each subject, so that all claims share it. */
 export function oncePerSubject<T>(compute: (subject: Subject) => T): (subject: Subject) => T {
-  const known = new WeakMap<Subject, T>();
+  const cache = new WeakMap<Subject, T>();
   return (subject) => {
-    if (!known.has(subject)) known.set(subject, compute(subject));
-    return known.get(subject)!;
+    if (!cache.has(subject)) cache.set(subject, compute(subject));
+    return cache.get(subject)!;
   };
 }
 
-/** The steps on each key, in order of invocation. Failed operations did not happen, and are left out. */
+/**
+ * The steps on each key, in order of invocation. Failed operations did not happen, and are left out. That includes a
+ * failed cas, because it may have failed for another reason than its value.
+ */
 export const byKey = oncePerSubject((subject): ReadonlyMap<string, readonly TakenStep[]> => {
   const keys = new Map<string, TakenStep[]>();
   for (const operation of subject.operations) {

@@ -1,11 +1,19 @@
+/**
+ * Helpers that go through the operations of a history in real time. For these operations,
+ *
+ *     |-- a --|      |-- c --|
+ *         |------ b ------|
+ *
+ * `walkInTime` calls enter(a), enter(b), leave(a), enter(c). So a checker can judge each operation by all that had ended
+ * before it.
+ */
 import type { Operation } from '../history/operation.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import type { Finding } from './checker.ts';
 
 /**
- * Goes through operations in real time. Calls `enter` for each in the order in which they began, and before that
- * `leave` for all that had ended by then, in the order in which they ended. Stops at the first result of `enter` that
- * is not null.
+ * Calls `enter` for each operation in the order in which they began, and before that `leave` for all that had ended by
+ * then. Stops at the first result of `enter` that is not null, and returns it.
  */
 export function walkInTime<T>(
   operations: readonly Operation[],
@@ -20,8 +28,8 @@ export function walkInTime<T>(
       leave(byEnd[ended]!);
       ended += 1;
     }
-    const answer = enter(operation);
-    if (answer !== null) return answer;
+    const result = enter(operation);
+    if (result !== null) return result;
   }
   return null;
 }
@@ -38,13 +46,21 @@ function sessionsOf(operations: readonly Operation[]): readonly (readonly Operat
 
 /** Judges the reads of one session by its earlier operations. */
 export interface SessionRule {
+  /** Takes an operation of the session that has ended. */
   learn(operation: Operation): void;
-  /** The number of its reads that could miss what the session had read or written before. */
+  /** The number of reads in this operation that could miss what the session had read or written before. */
   expected(operation: Operation): number;
-  /** Only the first violation needs its description. */
+  /**
+   * Null if the operation keeps the rule. Otherwise a function that describes the violation, because only the first is
+   * reported.
+   */
   missed(operation: Operation): (() => Finding) | null;
 }
 
+/**
+ * Applies a new rule to each session. `seen`: the number of reads that could have shown a violation. `found`: the
+ * violations.
+ */
 export function judgeSessions(
   operations: readonly Operation[],
   createRule: () => SessionRule,
@@ -55,8 +71,8 @@ export function judgeSessions(
     const rule = createRule();
     walkInTime(session, rule.learn, (operation) => {
       seen += rule.expected(operation);
-      const one = rule.missed(operation);
-      if (one !== null) found.push(one);
+      const violation = rule.missed(operation);
+      if (violation !== null) found.push(violation);
       return null;
     });
   }
@@ -67,9 +83,9 @@ export function judgeSessions(
 export function entry<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   const known = map.get(key);
   if (known !== undefined) return known;
-  const made = make();
-  map.set(key, made);
-  return made;
+  const created = make();
+  map.set(key, created);
+  return created;
 }
 
 /** Returns a function that finds, among the writes that had ended before a moment, the one that began last. */

@@ -1,3 +1,4 @@
+/** Formats operations and keys for the sentences that explain a violation, and for its drawing. */
 import { keyText } from '../history/events.ts';
 import type { Operation } from '../history/operation.ts';
 import { onlyKey } from '../history/steps.ts';
@@ -10,14 +11,14 @@ export function labelOf(operation: Operation): string {
   const done = outcome === 'ok';
   const at = node === null ? '' : ` @${node}`;
   if (f === 'txn') {
-    const micros = isList(output) ? output : [];
-    return `${micros.map((micro) => microLabel(micro, done)).join(', ') || 'nothing'}${at}`;
+    const steps = isList(output) ? output : [];
+    return `${steps.map((step) => transactionStepLabel(step, done)).join(', ') || 'nothing'}${at}`;
   }
   return `${stepLabel(f, key ?? onlyKey, done ? output : input, input, done)}${at}`;
 }
 
-function microLabel(micro: Value, done: boolean): string {
-  const [f, key, value] = isList(micro) ? micro : [];
+function transactionStepLabel(step: Value, done: boolean): string {
+  const [f, key, value] = isList(step) ? step : [];
   const name = f === 'r' ? 'read' : f === 'w' ? 'write' : keyText(f ?? null);
   return stepLabel(name, keyText(key ?? null), value ?? null, value!, done);
 }
@@ -32,16 +33,16 @@ function stepLabel(f: string, key: string, value: Value, input: Value, done: boo
   return input === null ? `${f}${of}` : `${f}${of} ${shortenValue(input)}`;
 }
 
-const shown = 4;
-const shownLetters = 30;
+const maxElements = 4;
+const maxLetters = 30;
 
 /** Cuts a long list or string to its end, because that is where reads differ. */
 function shortenValue(value: Value): string {
-  if (typeof value === 'string' && value.length > shownLetters) {
-    return `"… ${value.slice(-shownLetters)}"`;
+  if (typeof value === 'string' && value.length > maxLetters) {
+    return `"… ${value.slice(-maxLetters)}"`;
   }
-  if (!isList(value) || value.length <= shown) return printValue(value);
-  return `[… ${value.slice(-shown).map(printValue).join(' ')}]`;
+  if (!isList(value) || value.length <= maxElements) return printValue(value);
+  return `[… ${value.slice(-maxElements).map(printValue).join(' ')}]`;
 }
 
 /** `"write x=1 @n0"`, without its client. */
@@ -58,10 +59,13 @@ export function describeOperation(operation: Operation): string {
   return `${label} of ${isNamed ? session : `process ${process}`} (line ${line})`;
 }
 
-/** `read of a counter, or turn of a lock`, and for any number but 1 `reads of a counter, or turns of a lock`. */
-export function nounFor(number: number, one: string): string {
-  if (number === 1) return one;
-  return one.replaceAll(/(?:^|, or )\w+/g, pluralOf);
+/**
+ * Inflects the noun for an observation: `read of a counter, or turn of a lock` becomes
+ * `reads of a counter, or turns of a lock`.
+ */
+export function nounFor(number: number, singular: string): string {
+  if (number === 1) return singular;
+  return singular.replaceAll(/(?:^|, or )\w+/g, pluralOf);
 }
 
 const listedMax = 6;
