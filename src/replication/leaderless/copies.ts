@@ -5,7 +5,7 @@ import { isMet } from '../requests/levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { KeyVersions } from './siblings.ts';
-import { StandIns } from './stand-ins.ts';
+import { StandIns } from './fallback-nodes.ts';
 import { placeTask, type Task } from './task.ts';
 import { Waiting } from './waiting.ts';
 

@@ -13,7 +13,7 @@ import {
   oneValueOf,
   valuesOf,
 } from './siblings.ts';
-import { StandIns } from './stand-ins.ts';
+import { StandIns } from './fallback-nodes.ts';
 import type { Task } from './task.ts';
 import { Waiting } from './waiting.ts';
 import { joinClocks, positionOfDot } from '../causality/version-vector.ts';

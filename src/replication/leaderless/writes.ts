@@ -43,7 +43,7 @@ import {
   type Sibling,
   type VersionRule,
 } from './siblings.ts';
-import { StandIns } from './stand-ins.ts';
+import { StandIns } from './fallback-nodes.ts';
 import type { Task } from './task.ts';
 
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */

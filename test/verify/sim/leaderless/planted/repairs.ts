@@ -41,7 +41,7 @@ export const repairBugs: readonly Planted[] = [
   },
   {
     bug: 'one node stands in for two homes',
-    edits: [[inMode('stand-ins'), '!this.has(one) &&', '']],
+    edits: [[inMode('fallback-nodes'), '!this.has(one) &&', '']],
     caughtBy: ['the stand-ins of a write are different nodes with a hint'],
     options: standingIn,
   },
