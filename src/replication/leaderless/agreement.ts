@@ -1,3 +1,8 @@
+/**
+ * Judges whether the nodes of a leaderless cluster have the same data. Nodes store different subsets of the keys, so
+ * each reports one digest for each peer, over the keys that both store. If n1's digest for n2 is 7 and n2's digest for
+ * n1 is 9, the result is "n1 and n2 have different versions of some keys". No node is the reference for the others.
+ */
 import { someOf } from '../../lib/text.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
 import {
@@ -20,14 +25,14 @@ export interface SharingStatus extends ReplicaStatus {
   readonly partitions: readonly PartitionSummary[];
 }
 
-interface Answer {
+interface RespondingNode {
   readonly id: NodeId;
   readonly status: SharingStatus;
 }
 
-interface Round {
+interface ProbeRound {
   readonly members: readonly NodeId[];
-  readonly answered: readonly Answer[];
+  readonly answered: readonly RespondingNode[];
   /** A node whose digests do not describe its data yet. */
   readonly unaudited: NodeId | undefined;
   /** A write that is on its way, and that the digests do not show. */
@@ -38,17 +43,18 @@ type JudgedFields = 'contents' | 'isUnaudited' | 'fingerprint' | 'writers' | 'la
 
 export interface JudgedAgreement {
   readonly report: NodeDifference & Pick<ShardReport, JudgedFields>;
-  /** For the summary. */
+  /** The end of the cluster's summary, such as "all of them agree". */
   readonly clause: string;
   /** For each node that answered, those that have other versions of a key that both keep. */
   readonly differing: ReadonlyMap<NodeId, readonly NodeId[]>;
 }
 
-/** Compares each two nodes on the keys that both keep. No node is the reference for the others. */
-export function judgeAgreement(round: Round): JudgedAgreement {
+export function judgeAgreement(round: ProbeRound): JudgedAgreement {
   const { members, answered } = round;
-  const differing = new Map(answered.map((one) => [one.id, listDiffering(one, answered)]));
+  const differing = new Map(answered.map((node) => [node.id, listDiffering(node, answered)]));
   const { clause, ...compared } = compareContents(round, differing);
+
+  // The roles are the groups of nodes that a user can select, as with `@minority`.
   const ids = members.toSorted(compareNodes);
   const minority = Math.floor((ids.length - 1) / 2);
   const working = answered.filter(({ status }) => status.stopped === null).map(({ id }) => id);
@@ -58,6 +64,7 @@ export function judgeAgreement(round: Round): JudgedAgreement {
     minority: ids.slice(0, minority),
     majority: ids.slice(minority),
   };
+
   const fingerprint = fingerprintReplicas(answered);
   return {
     report: { ...compared, fingerprint, writers: working, lastWriter: null, roles },
@@ -67,38 +74,41 @@ export function judgeAgreement(round: Round): JudgedAgreement {
 }
 
 function compareContents(
-  { members, unaudited, undelivered }: Round,
+  { members, unaudited, undelivered }: ProbeRound,
   differing: JudgedAgreement['differing'],
 ): NodeDifference & Pick<ShardReport, 'contents' | 'isUnaudited'> & { readonly clause: string } {
   if (unaudited !== undefined) {
     const found = differAt(unaudited, 'has yet to check its data');
     return { contents: 'unknown', ...found, isUnaudited: true, clause: found.difference };
   }
-  const first = [...differing].find(([, others]) => others.length > 0);
-  const found =
-    undelivered ??
-    (first === undefined
-      ? noDifference
-      : differAt(first[0], `and ${first[1][0]} have different versions of some keys`));
+
+  const found = undelivered ?? findFirstDifference(differing);
   if (differing.size < members.length)
     return { contents: 'unknown', ...found, clause: 'not all of them answer' };
-  return found === noDifference
-    ? { contents: 'equal', ...found, clause: 'all of them agree' }
-    : { contents: 'behind', ...found, clause: 'new writes are on their way' };
+  if (found === noDifference) return { contents: 'equal', ...found, clause: 'all of them agree' };
+  return { contents: 'behind', ...found, clause: 'new writes are on their way' };
 }
 
-function listDiffering({ id, status }: Answer, all: readonly Answer[]): readonly NodeId[] {
+function findFirstDifference(differing: JudgedAgreement['differing']): NodeDifference {
+  for (const [node, others] of differing) {
+    if (others.length > 0) return differAt(node, `and ${others[0]} have different versions of some keys`);
+  }
+  return noDifference;
+}
+
+function listDiffering({ id, status }: RespondingNode, all: readonly RespondingNode[]): readonly NodeId[] {
   return all.flatMap((other) =>
     other.id === id || status.shared[other.id] === other.status.shared[id] ? [] : [other.id],
   );
 }
 
-export function fingerprintReplicas(answered: readonly Answer[]): string {
+/** A text that changes when the shared data of any node change. */
+export function fingerprintReplicas(answered: readonly RespondingNode[]): string {
   return answered.map(({ id, status }) => `${id} ${Object.values(status.shared).join(' ')}`).join();
 }
 
 /** Why the nodes do not all work together yet: one does not answer, or does not hear another one. Null if they do. */
-export function findUnheard<A extends Answer>(
+export function findUnheard<A extends RespondingNode>(
   members: readonly NodeId[],
   answered: readonly A[],
   hasHeard: (node: A, other: NodeId) => boolean = () => true,
@@ -114,19 +124,13 @@ export function findUnheard<A extends Answer>(
   return null;
 }
 
-export function listSuspected(answered: readonly Answer[]): readonly ReportedFinding[] {
-  return answered.flatMap(({ id }): readonly ReportedFinding[] => {
-    const by = answered.flatMap(({ id: one, status }) => (status.suspects.includes(id) ? [one] : []));
-    return by.length === 0
-      ? []
-      : [
-          {
-            level: 'caution',
-            node: id,
-            text: `is suspected by ${someOf(by)}`,
-            kind: 'suspected',
-            next: null,
-          },
-        ];
-  });
+export function listSuspected(answered: readonly RespondingNode[]): readonly ReportedFinding[] {
+  const findings: ReportedFinding[] = [];
+  for (const { id: node } of answered) {
+    const suspecters = answered.filter(({ status }) => status.suspects.includes(node)).map(({ id }) => id);
+    if (suspecters.length === 0) continue;
+    const text = `is suspected by ${someOf(suspecters)}`;
+    findings.push({ level: 'caution', node, text, kind: 'suspected', next: null });
+  }
+  return findings;
 }

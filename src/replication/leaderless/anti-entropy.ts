@@ -1,3 +1,8 @@
+/**
+ * Anti-entropy repairs the keys that nobody reads: in a *round*, a node compares its keys with those of its peers, and
+ * copies what it lacks. This class starts the rounds, and responds to the rounds of other nodes. With `anti-entropy=1s`,
+ * a round starts one second after the last one ended. The operator can also order one, as `replab repair` does.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { MessageInput } from '../protocol.ts';
 import { answerRepair } from './hash-tree.ts';
@@ -7,13 +12,12 @@ import { addRepairCounts, noRepairCounts } from '../status/repair-counts.ts';
 import { AntiEntropyRound, type RoundOrder } from './round.ts';
 import type { LeaderlessStatus } from './status.ts';
 
-/** Runs rounds of anti-entropy, by the clock or on the operator's order, and answers the rounds of other nodes. */
 export class AntiEntropy {
   readonly #parts: LeaderlessParts;
-  #newest: AntiEntropyRound | null = null;
-  #ordered: AntiEntropyRound | null = null;
+  #newestRound: AntiEntropyRound | null = null;
+  #orderedRound: AntiEntropyRound | null = null;
   /** The sums of the rounds before the newest one. */
-  #earlier = noRepairCounts;
+  #earlierCounts = noRepairCounts;
   #rounds = 0;
   #idleSinceMs: number | null = null;
 
@@ -23,17 +27,21 @@ export class AntiEntropy {
 
   get status(): Pick<LeaderlessStatus, 'round' | 'antiEntropy'> {
     const counts =
-      this.#newest === null ? this.#earlier : addRepairCounts(this.#earlier, this.#newest.counts);
-    return { round: this.#ordered?.report ?? null, antiEntropy: { ...counts, rounds: this.#rounds } };
+      this.#newestRound === null
+        ? this.#earlierCounts
+        : addRepairCounts(this.#earlierCounts, this.#newestRound.counts);
+    return { round: this.#orderedRound?.report ?? null, antiEntropy: { ...counts, rounds: this.#rounds } };
   }
 
+  /** Starts a round in place of the running one. An order that comes twice starts only one. */
   order(order: RoundOrder): void {
-    if (this.#ordered?.report.id !== order.id) this.#ordered = this.#begin(order);
+    if (this.#orderedRound?.report.id !== order.id) this.#orderedRound = this.#begin(order);
   }
 
   onTick(): void {
     const { core, detector } = this.#parts;
-    if (this.#newest?.isRunning === true) return this.#newest.onTick();
+    if (this.#newestRound?.isRunning === true) return this.#newestRound.onTick();
+
     this.#idleSinceMs ??= core.now;
     if (core.now - this.#idleSinceMs < (core.settings.antiEntropyMs ?? Infinity)) return;
     this.#begin({
@@ -43,7 +51,10 @@ export class AntiEntropy {
     });
   }
 
-  /** Clocks may only be merged between nodes that have kept a partition all the time, so both need the same layout. */
+  /**
+   * Responds to a peer's round, or with null if the peer has another layout (the list of the cluster's nodes). The peer
+   * will take over this node's partition clocks, which is safe only if both have stored the partition all the time.
+   */
   onRepair(from: NodeId, { id, layout, question }: MessageOf<'repair'>): void {
     const { core } = this.#parts;
     const answer = layout === core.ring.layout.number ? answerRepair(core, from, question) : null;
@@ -51,19 +62,19 @@ export class AntiEntropy {
   }
 
   onRepaired(input: MessageInput, message: MessageOf<'repaired'>): void {
-    this.#newest?.onRepaired(input, message);
+    this.#newestRound?.onRepaired(input, message);
   }
 
   onLayout(): void {
-    this.#newest?.abandon('the nodes of the cluster have changed');
+    this.#newestRound?.abandon('the nodes of the cluster have changed');
   }
 
   #begin(order: RoundOrder): AntiEntropyRound {
-    this.#earlier = addRepairCounts(this.#earlier, this.#newest?.counts ?? {});
+    this.#earlierCounts = addRepairCounts(this.#earlierCounts, this.#newestRound?.counts ?? {});
     this.#rounds += 1;
     this.#idleSinceMs = null;
-    this.#newest = new AntiEntropyRound(this.#parts, order);
-    this.#newest.onTick();
-    return this.#newest;
+    this.#newestRound = new AntiEntropyRound(this.#parts, order);
+    this.#newestRound.onTick();
+    return this.#newestRound;
   }
 }

@@ -1,3 +1,8 @@
+/**
+ * Batches the messages of a busy node. If one turn (one batch of inputs) sends n2 five `store` messages, they travel as
+ * one `store` with five ids, five keys and five sets of versions, and n2 unbundles it. A fault hits or spares the whole
+ * bundle. No message waits for a later turn.
+ */
 import { fewWrites } from '../messages/message-notes.ts';
 import type { Effect, Message } from '../protocol.ts';
 import type { VersionVector } from '../causality/version-vector.ts';
@@ -22,11 +27,12 @@ type PackedVersions =
   | KeyVersions
   | readonly [clock: VersionVector, actor: number, counter: number, wall: number, value: string | null];
 
-/** On a slow link, the first message of a bundle waits for the last. */
+/** The size at which a bundle is full. It is small, because on a slow link the first message waits for the last. */
 const bundleCharacters = 16 * 1024;
 /** About the size of an id, a clock and a dot. */
 const messageOverhead = 64;
 
+/** The messages for one receiver that may become one bundle. */
 interface Group {
   readonly first: SendEffect;
   readonly messages: Bundled[];
@@ -34,13 +40,14 @@ interface Group {
 }
 
 /**
- * Replaces the messages of a turn that have the same class and receiver by a bundle, at the place of the first. A few
- * messages stay apart, so that diagrams show each one.
+ * Replaces the messages that have the same class and receiver by a bundle, at the place of the first. Up to four
+ * messages (`fewWrites`) stay apart, so that diagrams show each one.
  */
 export function bundleMessages(effects: readonly Effect[]): readonly Effect[] {
   if (effects.length <= fewWrites) return effects;
   const groups: Group[] = [];
   const groupOfEffect = effects.map((effect) => (effect.type === 'send' ? joinGroup(groups, effect) : null));
+
   const bundled: Effect[] = [];
   effects.forEach((effect, i) => {
     const group = groupOfEffect[i] ?? null;
@@ -76,24 +83,27 @@ export function unbundle(message: Message): readonly LeaderlessMessage[] {
   }
 }
 
-/** Null if the message travels alone. */
+/** Adds a message to its group, and returns that group. Null: the message travels alone, as large values do. */
 function joinGroup(groups: Group[], effect: SendEffect): Group | null {
   const message = effect.message as LeaderlessMessage;
   if (!canBundle(message)) return null;
   const characters = messageOverhead + estimateSize(message) + ('key' in message ? message.key.length : 0);
   if (characters >= largeCharacters) return null;
+
   let group = groups.findLast(
     ({ first, messages }) => first.to === effect.to && messages[0]!.class === message.class,
   );
-  if (
-    group === undefined ||
-    group.characters >= bundleCharacters ||
-    incarnationIn(group.messages[0]!) !== incarnationIn(message)
-  )
-    groups.push((group = { first: effect, messages: [], characters: 0 }));
+  if (group === undefined || !canAdd(group, message)) {
+    group = { first: effect, messages: [], characters: 0 };
+    groups.push(group);
+  }
   group.messages.push(message);
   group.characters += characters;
   return group;
+}
+
+function canAdd({ characters, messages }: Group, message: Bundled): boolean {
+  return characters < bundleCharacters && incarnationIn(messages[0]!) === incarnationIn(message);
 }
 
 /** A read repair stays apart, because diagrams give it a label. */
@@ -103,6 +113,7 @@ function canBundle(message: LeaderlessMessage): message is Bundled {
   return message.class === 'fetched' || message.class === 'stored';
 }
 
+/** The process of the receiver that a `store` is meant for. A bundle names only one. */
 function incarnationIn(message: Bundled): Bundle['for'] {
   return message.class === 'store' ? message.for : null;
 }
@@ -120,7 +131,9 @@ function packBundle(messages: readonly Bundled[]): Bundle {
 
 function packVersions(versions: KeyVersions): PackedVersions {
   const { clock, siblings, floor } = versions;
-  if (siblings.length !== 1 || floor !== undefined || Object.keys(siblings[0]!).length > 4) return versions;
+  if (siblings.length !== 1 || floor !== undefined) return versions;
+  const hasOptionalFields = Object.keys(siblings[0]!).length > 4;
+  if (hasOptionalFields) return versions;
   const { actor, counter, wall, value } = siblings[0]!;
   return [clock, actor, counter, wall, value];
 }

@@ -13,13 +13,15 @@ import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 
 /**
- * The number of ids for one millisecond. A node cannot use so many, so a replica that is created again repeats none.
+ * Operations are numbered from the time of the first one, multiplied by this. No node uses so many numbers in a
+ * millisecond, so a replica that is created again in the same process repeats none.
  */
 const idsPerMs = 2 ** 20;
 
 /**
- * The data that all parts of a replica share: its node, the homes of keys, the time, and the effects of the current
- * step.
+ * The state that all parts of a leaderless replica share: its node, its settings, the placement of keys on nodes
+ * (`ring`), and the time. The parts do no I/O: messages, replies and timers are collected here, as the effects of the
+ * current step.
  */
 export class LeaderlessCore extends Outbox<LeaderlessMessage> {
   readonly clusterId: string;
@@ -32,6 +34,7 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
   peers!: readonly NodeId[];
   settings!: LeaderlessSettings;
   ring!: Ring;
+  /** The monotonic clock and the wall clock at the current step, in ms. */
   now = 0;
   wall = 0;
   /** When this replica started, by its own clock. A process may create its replica several times. */
@@ -68,14 +71,17 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
     this.ring = new Ring(layout, this.settings);
   }
 
+  /** Whether a node stores the keys of a partition. */
   keeps(partition: number, node = this.self): boolean {
     return this.ring.place(partition).keepers.includes(node);
   }
 
+  /** Whether this node has keys or a clock for a partition. */
   hasData(partition: number): boolean {
     return this.store.versions.partition(partition).rows > 0 || this.clocks.get(partition).applied.length > 0;
   }
 
+  /** The causal context for a client: what it has `seen` of a key, and the `hidden` versions that it was not shown. */
   formatContext(key: string, seen: VersionVector, hidden: VersionVector = []): string {
     return formatContext(key, { clusterId: this.clusterId, seen, hidden });
   }
@@ -86,17 +92,19 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
     return { id: `${this.#process}.${number}`, number };
   }
 
+  /** Leaves out the repetition of a large message whose first copy may still be on its way. */
   override send(to: NodeId, message: LeaderlessMessage): void {
     if (!this.large.admit(to, message, this.now)) return;
     super.send(to, message);
   }
 
+  /** Replies to a client, or to the node that has forwarded the client's request. */
   answer(asker: Asker, outcome: Outcome): void {
     if (asker.kind === 'client') this.reply(asker.id, outcome);
     else this.send(asker.node, { class: 'forwarded', id: asker.id, outcome });
   }
 
-  /** Too few replicas can take part. */
+  /** Refuses an operation because too few replicas can take part. */
   refuse(asker: Asker, detail: string, suspects: readonly NodeId[] = []): void {
     this.answer(asker, {
       type: 'refused',

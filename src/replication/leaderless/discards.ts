@@ -11,7 +11,7 @@ import { hasVersion, joinVersions, knownClock, type KeyVersions, type Sibling } 
 const maxCounted = 100_000;
 
 export class Discards {
-  /** Each read of a key can make the same join again, until a repair has reached its homes. */
+  /** A set, because each read of a key can make the same join again, until a repair has reached its replicas. */
   readonly #versions = new Set<string>();
 
   get count(): number {
@@ -21,19 +21,24 @@ export class Discards {
   /** Joins the versions of a key, and counts those that lose. */
   join(
     partition: number,
-    own: KeyVersions,
+    local: KeyVersions,
     incoming: KeyVersions,
     settings: LeaderlessSettings,
   ): KeyVersions {
-    const joined = joinVersions(own, incoming, settings.versions);
+    const joined = joinVersions(local, incoming, settings.versions);
     if (settings.versions === 'dotted') return joined;
-    this.noteReplaced(partition, incoming, knownClock(own), joined);
-    // A coordinator without a copy knows no earlier version, so each of its writes would look like a conflict.
-    if (settings.coordinator === 'home') this.noteReplaced(partition, own, knownClock(incoming), joined);
+
+    // Either side can lose a version that the other side had not seen.
+    this.noteReplaced(partition, incoming, knownClock(local), joined);
+    // With `coordinator=any`, a node without a copy of the key can make a write. It knows no earlier version, so each of
+    // its writes would look like a conflict with the local one.
+    if (settings.coordinator === 'home') this.noteReplaced(partition, local, knownClock(incoming), joined);
     return joined;
   }
 
-  /** Counts the versions of `before` that `after` lacks, although their successor has not `seen` them. */
+  /**
+   * Counts the versions of `before` that `after` lacks, unless `seen` covers them: then they were knowingly overwritten.
+   */
   noteReplaced(partition: number, before: KeyVersions, seen: VersionVector, after: KeyVersions): void {
     for (const version of before.siblings) {
       if (hasVersion(after, version) || covers(seen, version)) continue;

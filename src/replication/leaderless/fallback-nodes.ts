@@ -1,63 +1,72 @@
+/**
+ * Chooses the fallback nodes of one read or write in a sloppy quorum. If a key is on n1, n2 and n3, and n2 is suspected
+ * to be down, the next unsuspected node in the key's ranking, such as n4, takes part in n2's place. A `StandIn` is such
+ * a pair: `{ node: 'n4', home: 'n2' }`. A fallback node replaces only one replica, so that no disk counts twice.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { StandIn } from '../requests/request.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { Task } from './task.ts';
 
-/** The nodes that take part in one operation in place of suspected homes. A node stands in for one home only. */
-export class StandIns {
+export class FallbackNodes {
   readonly #parts: LeaderlessParts;
   readonly #task: Task;
   readonly #chosen: StandIn[] = [];
-  readonly #answered: NodeId[] = [];
+  readonly #responded: NodeId[] = [];
 
   constructor(parts: LeaderlessParts, task: Task) {
     this.#parts = parts;
     this.#task = task;
   }
 
-  /** The stand-ins that have yet to answer, and are not suspected. */
+  /** The fallback nodes that have yet to answer, and are not suspected. */
   get awaited(): readonly StandIn[] {
     return this.#chosen.filter(
-      ({ node }) => !this.#answered.includes(node) && !this.#parts.detector.isSuspected(node),
+      ({ node }) => !this.#responded.includes(node) && !this.#parts.detector.isSuspected(node),
     );
   }
 
-  /** The field of an outcome. */
-  get named(): { readonly standIns?: readonly StandIn[] } {
-    if (this.#answered.length === 0) return {};
-    return { standIns: this.#chosen.filter(({ node }) => this.#answered.includes(node)) };
+  /** The fallback nodes that have responded. The reply to a client names them apart from the replicas. */
+  get outcomeField(): { readonly standIns?: readonly StandIn[] } {
+    if (this.#responded.length === 0) return {};
+    return { standIns: this.#chosen.filter(({ node }) => this.#responded.includes(node)) };
   }
 
-  /** Finds a stand-in for each suspected home that needs one. With `n` per region, it is in the region of its home. */
-  choose(hasAnswered: (home: NodeId) => boolean): void {
+  /**
+   * Finds a fallback node for each suspected replica that needs one. With `n` per region, it must be in the replica's
+   * region.
+   */
+  choose(hasResponded: (replica: NodeId) => boolean): void {
     const { core, detector } = this.#parts;
     const { regionOf } = core.ring;
-    for (const home of this.#task.standIns.length === 0 ? [] : this.#task.replicas) {
-      if (!detector.isSuspected(home) || hasAnswered(home) || this.mayCover(home)) continue;
-      const node = this.#task.standIns.find(
-        (one) =>
-          !detector.isSuspected(one) &&
-          !this.has(one) &&
-          (core.settings.perRegion === null || regionOf(one) === regionOf(home)),
+    if (this.#task.fallbacks.length === 0) return;
+    for (const replica of this.#task.replicas) {
+      if (!detector.isSuspected(replica) || hasResponded(replica) || this.mayCover(replica)) continue;
+      const node = this.#task.fallbacks.find(
+        (candidate) =>
+          !detector.isSuspected(candidate) &&
+          !this.has(candidate) &&
+          (core.settings.perRegion === null || regionOf(candidate) === regionOf(replica)),
       );
-      if (node !== undefined) this.#chosen.push({ node, home });
+      if (node !== undefined) this.#chosen.push({ node, home: replica });
     }
   }
 
   has(node: NodeId): boolean {
-    return this.#chosen.some((one) => one.node === node);
+    return this.#chosen.some((pair) => pair.node === node);
   }
 
-  noteAnswer(node: NodeId): void {
-    this.#answered.push(node);
+  noteResponse(node: NodeId): void {
+    this.#responded.push(node);
   }
 
-  /** True if a stand-in has answered for this home. */
-  covers(home: NodeId): boolean {
-    return this.#chosen.some((one) => one.home === home && this.#answered.includes(one.node));
+  /** True if a fallback node has responded in place of this replica. */
+  covers(replica: NodeId): boolean {
+    return this.#chosen.some((pair) => pair.home === replica && this.#responded.includes(pair.node));
   }
 
-  mayCover(home: NodeId): boolean {
-    return this.covers(home) || this.awaited.some((one) => one.home === home);
+  /** True if a fallback node has responded in place of this replica, or still may. */
+  mayCover(replica: NodeId): boolean {
+    return this.covers(replica) || this.awaited.some((pair) => pair.home === replica);
   }
 }

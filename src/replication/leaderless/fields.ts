@@ -1,3 +1,7 @@
+/**
+ * Declares what a leaderless cluster adds to a snapshot of its status, and how tables, pictures and reports show that.
+ * For example, a replica's field `suspects: ['n2']` becomes the cell "n2" in the column SUSPECTS.
+ */
 import { objectShape, scalar } from '../../lib/shape.ts';
 import type { Cell, ModeFields, ShownReplica } from '../status/observer.ts';
 import { noRepairCounts } from '../status/repair-counts.ts';
@@ -11,6 +15,7 @@ import type { Staleness } from './stale-replicas.ts';
 const hintTotals = ['held', 'delivered', 'expired'];
 const repairTotals = [...Object.keys(noRepairCounts), 'rounds'];
 
+/** `fill(['a', 'b'], 0)` is `{ a: 0, b: 0 }`. */
 function fill<T>(names: readonly string[], value: T): Readonly<Record<string, T>> {
   return Object.fromEntries(names.map((name) => [name, value]));
 }
@@ -19,7 +24,6 @@ export const missingWritesGauge = createGauge('Writes that each node lacks, at l
   'missingAtLeast',
 ]);
 
-/** The fields of snapshots for a cluster without a leader, and their form in tables. */
 export const leaderlessFields: ModeFields = {
   page: {
     gauges: [
@@ -27,11 +31,13 @@ export const leaderlessFields: ModeFields = {
       createGauge('Hints that each node holds', 'hints', ['hints', 'held']),
       createGauge('Repairs of each node since its start', 'repairs', ['repairs']),
     ],
+    // Why a node that reaches only the peers `reached` cannot take all writes; null if it can.
     findWriteObstacle({ options, members, reached }) {
       const { n, w, sloppy } = leaderlessSettings(options, members);
-      const missing = members.length - 1 - reached.length;
+      const unreachable = members.length - 1 - reached.length;
       if (reached.length + 1 < w) return { why: 'no write quorum' };
-      return sloppy || n - missing >= w ? null : { why: 'some keys may lack a quorum' };
+      // In the worst case, all unreachable nodes are replicas of the same key.
+      return sloppy || n - unreachable >= w ? null : { why: 'some keys may lack a quorum' };
     },
   },
   picture: {
@@ -93,6 +99,7 @@ export const leaderlessFields: ModeFields = {
       name: 'hints',
       shape: objectShape({
         ...fill(hintTotals, scalar('number')),
+        // The number of hints for each node that has missed writes.
         homes: { kind: 'record', of: scalar('number') },
       }),
       unknown: fill([...hintTotals, 'homes'], null),

@@ -1,3 +1,8 @@
+/**
+ * Explains in the status of a leaderless cluster why it refuses operations. If each key is on n1, n2 and n3, w and r are
+ * 2, and n1 suspects both others to be down, the finding is "n1 refuses reads and writes: 1 of 3 replicas can be
+ * reached, and w and r are 2".
+ */
 import { someOf } from '../../lib/text.ts';
 import { quorumOf, isRegional, unmetIn } from '../requests/levels.ts';
 import type { NodeId } from '../node-id.ts';
@@ -14,11 +19,13 @@ export interface AnsweredReplica {
   readonly status: LeaderlessStatus;
 }
 
+/** The settings of a cluster, and the placement of its keys on nodes. */
 export interface PlacedCluster {
   readonly ring: Ring;
   readonly settings: LeaderlessSettings;
 }
 
+/** Reads, writes or both. `what` and `why` are parts of a finding's text. */
 interface Operations {
   readonly what: string;
   readonly level: string;
@@ -34,17 +41,19 @@ export function listFindings(
   const found = listOperations(cluster.settings).flatMap((operations) =>
     findRefusals(answered, operations, cluster),
   );
-  const { nodes, change } = cluster.ring.layout;
-  if (change !== null) {
-    const joining = change.to.find((node) => !nodes.includes(node));
-    const node = joining ?? nodes.find((one) => !change.to.includes(one))!;
-    const text = `${joining === undefined ? 'gives its keys to' : 'gets its keys from'} the other nodes (${change.phase})`;
-    found.push({ level: 'caution', node, text, next: encodeAdvice('wait', ['moved']) });
-  }
-  return [...found, ...listSuspected(answered)];
+  return [...found, ...listMoves(cluster.ring), ...listSuspected(answered)];
 }
 
-/** The user has chosen these quorums, so the note is no warning. */
+/** The node that joins or leaves the cluster, if there is one. */
+function listMoves({ layout: { nodes, change } }: Ring): readonly ReportedFinding[] {
+  if (change === null) return [];
+  const joining = change.to.find((node) => !nodes.includes(node));
+  const leaving = nodes.find((node) => !change.to.includes(node));
+  const text = `${joining === undefined ? 'gives its keys to' : 'gets its keys from'} the other nodes (${change.phase})`;
+  return [{ level: 'caution', node: joining ?? leaving!, text, next: encodeAdvice('wait', ['moved']) }];
+}
+
+/** Notes that read and write quorums need not overlap. The user has chosen them, so the note is no warning. */
 export function listOverlapNotes(settings: LeaderlessSettings): readonly HealthNote[] {
   if (quorumsOverlap(settings)) return [];
   const isLocal = settings.writeLevel === 'local-quorum' && settings.readLevel === 'local-quorum';
@@ -67,7 +76,8 @@ function listOperations({
   sloppy,
   sloppyReads,
 }: LeaderlessSettings): readonly Operations[] {
-  const [write, read] = [showLevel(writeLevel, w), showLevel(readLevel, r)];
+  const write = showLevel(writeLevel, w);
+  const read = showLevel(readLevel, r);
   if (write === read && sloppy === sloppyReads)
     return [{ what: 'reads and writes', level: write, isSloppy: sloppy, why: `w and r are ${write}` }];
   return [
@@ -82,17 +92,18 @@ function findRefusals(
   cluster: PlacedCluster,
 ): ReportedFinding[] {
   const { n } = cluster.settings;
-  const { length: all } = cluster.ring.layout.nodes;
+  const nodeCount = cluster.ring.layout.nodes.length;
   const refusing = answered
-    .map((one) => ({ id: one.id, fewest: countFewestHomes(one, operations, cluster) }))
-    .filter(({ fewest }) => fewest < Infinity)
-    .toSorted((a, b) => a.fewest - b.fewest);
+    .map((node) => ({ id: node.id, minReachable: countMinReachable(node, operations, cluster) }))
+    .filter(({ minReachable }) => minReachable < Infinity)
+    .toSorted((a, b) => a.minReachable - b.minReachable);
   if (refusing.length === 0) return [];
-  const max = refusing.at(-1)!.fewest;
-  const names = refusing.length >= all ? 'every node' : someOf(refusing.map(({ id }) => id));
-  const verb = refusing.length > 1 && refusing.length < all ? 'refuse' : 'refuses';
-  const reach = `${max === refusing[0]!.fewest ? '' : 'at most '}${max} of ${n} replicas can be reached`;
-  const brief = `${names} ${verb} ${operations.what}${n === all ? '' : ' of some keys'}`;
+
+  const max = refusing.at(-1)!.minReachable;
+  const names = refusing.length >= nodeCount ? 'every node' : someOf(refusing.map(({ id }) => id));
+  const verb = refusing.length > 1 && refusing.length < nodeCount ? 'refuse' : 'refuses';
+  const reach = `${max === refusing[0]!.minReachable ? '' : 'at most '}${max} of ${n} replicas can be reached`;
+  const brief = `${names} ${verb} ${operations.what}${n === nodeCount ? '' : ' of some keys'}`;
   const text = `${brief}: ${reach}, and ${operations.why}`;
   return [
     {
@@ -106,28 +117,34 @@ function findRefusals(
   ];
 }
 
-/** The fewest unsuspected homes of a key that this node refuses; Infinity if it refuses none. */
-function countFewestHomes(
+/** Among the keys that a node refuses, the lowest number of replicas that it can reach. Infinity if it refuses none. */
+function countMinReachable(
   { id, status: { suspects } }: AnsweredReplica,
   { level, isSloppy }: Operations,
   { ring, settings }: PlacedCluster,
 ): number {
   if (suspects.length === 0) return Infinity;
   const { regionOf } = ring;
-  let fewest = Infinity;
+  let minReachable = Infinity;
   for (let partition = 0; partition < versionPartitions; partition += 1) {
-    const { readers, standIns } = ring.place(partition);
-    const free = isSloppy ? standIns.filter((node) => !suspects.includes(node)) : [];
-    const takeStandIn = (home: NodeId): boolean => {
-      const at = free.findIndex((node) => settings.perRegion === null || regionOf(node) === regionOf(home));
-      return at >= 0 && free.splice(at, 1).length > 0;
+    const { readers, standIns: fallbacks } = ring.place(partition);
+
+    // In a sloppy quorum, each unsuspected fallback node can take the place of one suspected replica.
+    const freeFallbacks = isSloppy ? fallbacks.filter((node) => !suspects.includes(node)) : [];
+    const takeFallback = (replica: NodeId): boolean => {
+      const at = freeFallbacks.findIndex(
+        (node) => settings.perRegion === null || regionOf(node) === regionOf(replica),
+      );
+      if (at < 0) return false;
+      freeFallbacks.splice(at, 1);
+      return true;
     };
-    const unmet = unmetIn(
-      quorumOf(level, readers, regionOf, regionOf(id)),
-      (home) => !suspects.includes(home) || takeStandIn(home),
-    );
-    if (unmet.length > 0)
-      fewest = Math.min(fewest, readers.filter((home) => !suspects.includes(home)).length);
+
+    const quorum = quorumOf(level, readers, regionOf, regionOf(id));
+    const unmet = unmetIn(quorum, (replica) => !suspects.includes(replica) || takeFallback(replica));
+    if (unmet.length === 0) continue;
+    const reachable = readers.filter((replica) => !suspects.includes(replica));
+    minReachable = Math.min(minReachable, reachable.length);
   }
-  return fewest;
+  return minReachable;
 }

@@ -1,3 +1,8 @@
+/**
+ * Hinted handoff. A *hint* is a write that this node keeps for a replica that has missed it; the stored field `home`
+ * names that replica. Suppose that n4 has 200 hints for n2. Once n4 hears n2 again, it sends the oldest 128, removes
+ * them when n2 confirms, and sends the rest. A hint that cannot be delivered expires `hint-ttl` after its last write.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { HintRow } from '../store/versions.ts';
 import { batchCharacters, takeWithin } from './batch.ts';
@@ -7,20 +12,20 @@ import { parseVersions } from './siblings.ts';
 import { repeatMs } from './waiting.ts';
 
 const hintsAtOnce = 128;
-/** For each home and heartbeat, so that a turn stays short. */
+/** The limit for each replica and tick, so that a tick stays short. */
 const expiredAtOnce = 1024;
 
+/** A batch of hints that waits for its confirmation. Each replica has at most one. */
 interface Delivery {
   readonly id: OperationId;
   readonly rows: readonly HintRow[];
   sentAtMs: number;
 }
 
-/** Sends hints to their homes, one batch for each home at a time, and removes those that are too old. */
 export class Handoff {
   readonly #parts: LeaderlessParts;
   readonly #deliveries = new Map<NodeId, Delivery>();
-  /** For each home, the delivered hints that no trace has reported yet. */
+  /** For each replica, the delivered hints that no trace has reported yet. */
   readonly #unreported = new Map<NodeId, number>();
 
   constructor(parts: LeaderlessParts) {
@@ -32,7 +37,10 @@ export class Handoff {
     if (core.store.local.isFull()) return;
     const count = hints.homes.reduce((sum, home) => sum + this.#expire(home), 0);
     if (count > 0) core.trace('hints-expired', { count });
+
     for (const home of hints.homes) this.#deliver(home);
+
+    // One event reports all batches, after the last one.
     for (const [home, delivered] of this.#unreported) {
       if (this.#deliveries.has(home)) continue;
       this.#unreported.delete(home);
@@ -50,11 +58,12 @@ export class Handoff {
     this.#deliver(home);
   }
 
-  /** A node that has just ceased to be a home must not confirm a hint. */
+  /** The nodes of the cluster have changed. A node that has just ceased to be a replica must not confirm a hint. */
   onLayout(): void {
     this.#deliveries.clear();
   }
 
+  /** Removes the expired hints for a replica, and returns their number. */
   #expire(home: NodeId): number {
     const { core, hints } = this.#parts;
     for (let count = 0; ; count += 1) {
@@ -66,6 +75,7 @@ export class Handoff {
     }
   }
 
+  /** Sends the next batch to a replica that is reachable, or repeats an unconfirmed one. */
   #deliver(home: NodeId): void {
     const { core, detector } = this.#parts;
     const delivery = this.#deliveries.get(home) ?? this.#prepare(home);
@@ -79,16 +89,20 @@ export class Handoff {
 
   #prepare(home: NodeId): Delivery | null {
     const { core } = this.#parts;
-    const due = core.store.versions.hints.oldest(home, hintsAtOnce).filter((row) => !this.#moveIfAstray(row));
-    if (due.length === 0) return null;
-    const rows = takeWithin(due, batchCharacters, ({ key, text }) => key.length + text.length);
+    const oldestHints = core.store.versions.hints
+      .oldest(home, hintsAtOnce)
+      .filter((row) => !this.#readdressIfMoved(row));
+    if (oldestHints.length === 0) return null;
+    const rows = takeWithin(oldestHints, batchCharacters, ({ key, text }) => key.length + text.length);
     const delivery = { id: core.newOperation().id, rows, sentAtMs: -Infinity };
     this.#deliveries.set(home, delivery);
     return delivery;
   }
 
-  /** Addresses a hint to the present homes of its key, if its node is no longer one of them. */
-  #moveIfAstray(row: HintRow): boolean {
+  /**
+   * If the key has moved away from the hint's node, replaces the hint by hints for the key's replicas, and returns true.
+   */
+  #readdressIfMoved(row: HintRow): boolean {
     const { core, keys, hints } = this.#parts;
     const { writers } = core.ring.placeKey(row.key);
     if (writers.includes(row.home)) return false;

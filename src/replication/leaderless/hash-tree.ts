@@ -1,3 +1,12 @@
+/**
+ * The Merkle tree with which two nodes find the keys in which they differ, and the side that responds to questions about
+ * it. Its four levels are the root, the partitions that both nodes store, buckets, and keys. Partitions and buckets are
+ * ranges of key hashes. The store maintains the digests of partitions, and computes those of buckets from an index, only
+ * for partitions that differ.
+ *
+ * Equal nodes need one exchange, and a few differing keys at most four. A partition of k keys has about √k buckets: to
+ * find one differing key among 1,024, the nodes compare 32 buckets, and then the about 32 keys of one bucket.
+ */
 import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
 import { partitionOfHash, partitionWidth } from '../store/versions-core.ts';
@@ -8,13 +17,12 @@ import type { RangeAnswer, RepairAnswer, RepairQuestion } from './message.ts';
 import type { PartitionClock } from './partition-clocks.ts';
 import { parseVersions } from './siblings.ts';
 
-/** A partition with more keys is divided into buckets first. */
-const listedKeys = 16;
+const maxKeysWithoutBuckets = 16;
 /** The number of rows whose digests one turn adds up. */
-const summedRows = 50_000;
+const maxRowsPerTurn = 50_000;
 
 export interface PartitionSummary {
-  /** It covers the clock too, so that homes with equal keys still learn each other's clocks. */
+  /** It covers the partition's clock too, so that replicas with equal keys still learn each other's clocks. */
   readonly hash: Hash48;
   readonly clock: PartitionClock;
 }
@@ -46,7 +54,7 @@ export function takeRanges<R extends HashRange>(
 ): readonly R[] {
   return takeWithin(
     ranges,
-    summedRows,
+    maxRowsPerTurn,
     ({ from, width }) => (store.versions.partition(partitionOfHash(from)).rows * width) / partitionWidth,
   );
 }
@@ -63,10 +71,17 @@ export function answerRepair(core: LeaderlessCore, peer: NodeId, question: Repai
       about: 'ranges',
       ranges: takeRanges(core, question.ranges).map((range) => divideRange(core, range)),
     };
-  const found = takeWithin(readRows(core, question.hashes), batchCharacters, (rows) =>
+  return answerKeys(core, question.hashes);
+}
+
+/** The versions of as many of the keys with these hashes as fit into one message. */
+function answerKeys(core: LeaderlessCore, hashes: readonly Hash48[]): RepairAnswer {
+  const found = takeWithin(readRows(core, hashes), batchCharacters, (rows) =>
     rows.reduce((sum, { key, text }) => sum + key.length + text.length, 0),
   );
-  const floors = question.hashes
+
+  // A floor covers the versions whose tombstones were collected. It lets the peer tell a deleted key from a missing one.
+  const floors = hashes
     .slice(0, found.length)
     .map(partitionOfHash)
     .map((partition) => [partition, core.clocks.get(partition).floor] as const);
@@ -82,13 +97,16 @@ function* readRows({ store }: LeaderlessCore, hashes: readonly Hash48[]): Iterab
   for (const hash of hashes) yield store.versions.withHash(hash);
 }
 
+/** The digests of the parts of a range. Each part spans `step` hashes, so with a step of 1 the parts are keys. */
 function divideRange(core: LeaderlessCore, range: HashRange & { readonly digest?: Hash48 }): RangeAnswer {
   const { versions } = core.store;
-  if (range.width < partitionWidth) return { step: 1, parts: versions.digests(range, 1) };
+  const isBucket = range.width < partitionWidth;
+  if (isBucket) return { step: 1, parts: versions.digests(range, 1) };
+
   const partition = partitionOfHash(range.from);
   const { rows, digest } = versions.partition(partition);
   // With as many buckets as a bucket has keys, one differing key costs the fewest hashes.
-  const step = rows <= listedKeys ? 1 : partitionWidth / 2 ** Math.ceil(Math.log2(rows) / 2);
+  const step = rows <= maxKeysWithoutBuckets ? 1 : partitionWidth / 2 ** Math.ceil(Math.log2(rows) / 2);
   const parts = digest === range.digest ? null : versions.digests(range, step);
   return { step, parts, clock: core.clocks.get(partition) };
 }

@@ -1,3 +1,8 @@
+/**
+ * Stores the hints of this node, apart from its own keys. A *hint* is a write that a node keeps for a replica that has
+ * missed it; the stored field `home` names that replica. There is one hint for each replica and key: if n2 misses three
+ * writes of "cart", this node has one hint with the join (the merged versions) of all three.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { HeldHint } from '../requests/request.ts';
 import type { HintRow } from '../store/versions.ts';
@@ -7,35 +12,34 @@ import { joinVersions, noVersions, parseVersions, valuesOf, type KeyVersions } f
 import type { HintCounts } from './status.ts';
 
 /** Few, because each hint can have large values. */
-const listed = 20;
+const maxListed = 20;
 
-/** The writes that this node keeps for homes that have missed them. They are apart from its own keys. */
 export class Hints {
   readonly #core: LeaderlessCore;
-  readonly #held: Map<NodeId, number>;
+  readonly #countByHome: Map<NodeId, number>;
   readonly #counts = { created: 0, delivered: 0, expired: 0, moved: 0 };
 
   constructor(core: LeaderlessCore) {
     this.#core = core;
-    this.#held = new Map(Object.entries(core.store.versions.hints.count()));
-    for (const count of this.#held.values()) this.#counts.created += count;
+    this.#countByHome = new Map(Object.entries(core.store.versions.hints.count()));
+    for (const count of this.#countByHome.values()) this.#counts.created += count;
   }
 
   get counts(): HintCounts {
-    return { held: Object.fromEntries(this.#held), ...this.#counts };
+    return { held: Object.fromEntries(this.#countByHome), ...this.#counts };
   }
 
   /** The nodes for which there are hints. */
   get homes(): readonly NodeId[] {
-    return [...this.#held.keys()];
+    return [...this.#countByHome.keys()];
   }
 
-  /** The join of the hints of a key, for whichever home. */
+  /** The join of the hints of a key, for whichever replica. */
   get(key: string): KeyVersions {
     const { store, settings } = this.#core;
     return this.homes
       .map((home) => parseVersions(store.versions.hints.get(home, key)?.text ?? null))
-      .reduce((all, one) => joinVersions(all, one, settings.versions), noVersions);
+      .reduce((joined, hint) => joinVersions(joined, hint, settings.versions), noVersions);
   }
 
   /** Joins the versions with an earlier hint, which may have other writes. False: the disk is full. */
@@ -46,9 +50,11 @@ export class Hints {
     if (text === old) return true;
     if (store.local.isFull()) return false;
     store.versions.hints.set({ home, key, text, wall });
-    if (old !== null) return true;
-    this.#held.set(home, (this.#held.get(home) ?? 0) + 1);
-    this.#counts.created += 1;
+
+    if (old === null) {
+      this.#countByHome.set(home, (this.#countByHome.get(home) ?? 0) + 1);
+      this.#counts.created += 1;
+    }
     return true;
   }
 
@@ -58,9 +64,10 @@ export class Hints {
     if (store.versions.hints.get(home, key)?.text !== text) return false;
     store.versions.hints.remove(home, key);
     clocks.noteHintRemoved(partitionOf(key));
-    const left = this.#held.get(home)! - 1;
-    if (left === 0) this.#held.delete(home);
-    else this.#held.set(home, left);
+
+    const left = this.#countByHome.get(home)! - 1;
+    if (left === 0) this.#countByHome.delete(home);
+    else this.#countByHome.set(home, left);
     this.#counts[why] += 1;
     return true;
   }
@@ -68,9 +75,9 @@ export class Hints {
   listOldest(): readonly HeldHint[] {
     const { store, wall: now } = this.#core;
     return this.homes
-      .flatMap((home) => store.versions.hints.oldest(home, listed))
+      .flatMap((home) => store.versions.hints.oldest(home, maxListed))
       .toSorted((a, b) => a.wall - b.wall)
-      .slice(0, listed)
+      .slice(0, maxListed)
       .map(({ home, key, text, wall }) => ({
         home,
         key,

@@ -1,3 +1,9 @@
+/**
+ * Reads and writes the keys of this node in its store, where each key is one row with its versions as JSON. Keys are
+ * grouped into 256 partitions, and each partition has a digest. Each change also updates the counts and digests of the
+ * node's status: after a write to a partition that n1, n2 and n3 store, n1 has new digests for n2 and n3, but not for
+ * n4.
+ */
 import { addHash, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
 import { pageOf, type Pair } from '../store/read-answer.ts';
@@ -19,10 +25,12 @@ import type { PartitionSummary } from './stale-replicas.ts';
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
 
-/** Enough for the keys of the open operations, and so little that they seldom outlive a garbage collection. */
-const recentCharacters = 64 * 1024;
+/**
+ * The size of the cache of parsed rows: enough for open operations, but small, so that rows seldom outlive a garbage
+ * collection.
+ */
+const maxRecentCharacters = 64 * 1024;
 
-/** The keys of this node, in its store. */
 export class Keys {
   readonly #core: LeaderlessCore;
   /**
@@ -30,15 +38,14 @@ export class Keys {
    * these partitions if their sums for each other are equal.
    */
   #shared = new Map<NodeId, Hash48>();
-  /** The same as an object for the status. It is kept, because the status is read far more often than keys change. */
-  #shown: Readonly<Record<NodeId, Hash48>> | null = null;
+  /** `#shared` as an object. It is cached, because the status is read far more often than keys change. */
+  #sharedCache: Readonly<Record<NodeId, Hash48>> | null = null;
   readonly #partitions = new Map<number, PartitionSummary>();
-  /** The same as a list, kept like `#shown`. */
-  #listed: readonly PartitionSummary[] | null = null;
+  #partitionsCache: readonly PartitionSummary[] | null = null;
   /** Parsed rows, because a write usually follows a read of its key. */
   #recent = new Map<string, KeyVersions>();
   #recentCharacters = 0;
-  #rows = 0;
+  #rowCount = 0;
   #size = 0;
   #repairs = 0;
 
@@ -47,22 +54,23 @@ export class Keys {
     this.onLayout();
   }
 
+  /** Computes the totals anew, after a change of the cluster's nodes. */
   onLayout(): void {
     const core = this.#core;
     const used = core.store.versions.usedPartitions();
     this.#shared = new Map(core.peers.map((peer) => [peer, 0]));
-    this.#shown = null;
-    this.#rows = 0;
+    this.#sharedCache = null;
+    this.#rowCount = 0;
     this.#size = 0;
-    for (const partition of used) this.#count(partition, emptyPartition);
+    for (const partition of used) this.#updateTotals(partition, emptyPartition);
   }
 
   get shared(): Readonly<Record<NodeId, Hash48>> {
-    return (this.#shown ??= Object.fromEntries(this.#shared));
+    return (this.#sharedCache ??= Object.fromEntries(this.#shared));
   }
 
   get partitions(): readonly PartitionSummary[] {
-    return (this.#listed ??= [...this.#partitions.values()]);
+    return (this.#partitionsCache ??= [...this.#partitions.values()]);
   }
 
   /** The number of keys that have a value. */
@@ -75,9 +83,10 @@ export class Keys {
   }
 
   get tombstones(): number {
-    return this.#rows - this.#size;
+    return this.#rowCount - this.#size;
   }
 
+  /** The versions of a key, with the *floor* of its partition: the clock that stands for the collected tombstones. */
   get(key: string): KeyVersions {
     const stored = this.#recent.get(key) ?? this.#read(key);
     const { floor } = this.#core.clocks.get(partitionOf(key));
@@ -100,18 +109,22 @@ export class Keys {
   }
 
   /**
-   * Joins the versions of another node with those of this node. `refused`: this node does not keep the key, or its disk
-   * is full.
+   * Merges the versions of another node into the local ones, and never just overwrites these. `refused`: this node does
+   * not store the key, or its disk is full.
    */
   join(key: string, versions: KeyVersions, isRepair = false): 'changed' | 'same' | 'refused' {
     const { store, settings, clocks, discards } = this.#core;
     const partition = partitionOf(key);
     if (!this.#core.keeps(partition)) return 'refused';
-    const own = this.get(key);
-    const joined = discards.join(partition, own, versions, settings);
-    const needsNoRow = isCollected(joined, own.floor);
-    if (needsNoRow ? own.clock.length === 0 : sameVersions(joined, own)) return 'same';
+    const local = this.get(key);
+    const joined = discards.join(partition, local, versions, settings);
+
+    // A key without versions needs no row if the floor covers its clock.
+    const needsNoRow = isCollected(joined, local.floor);
+    const isUnchanged = needsNoRow ? local.clock.length === 0 : sameVersions(joined, local);
+    if (isUnchanged) return 'same';
     if (store.local.isFull()) return 'refused';
+
     if (needsNoRow) this.remove(key);
     else this.set(key, joined);
     clocks.noteApplied(partition, versions.siblings);
@@ -119,7 +132,7 @@ export class Keys {
     return 'changed';
   }
 
-  /** The clock of a partition must go together with its keys. */
+  /** Removes the keys of a partition, and its clock, which would otherwise claim that this node still has them. */
   drop(partition: number): void {
     this.#recent.clear();
     this.#change(partition, () => this.#core.store.versions.drop(partition));
@@ -140,7 +153,10 @@ export class Keys {
       this.#pairs(after, ({ text }) => text),
       limit,
     );
-    const floors = (after === null ? this.#core.store.versions.usedPartitions() : []).flatMap((partition) => {
+
+    // Only the first page has the floors.
+    const partitions = after === null ? this.#core.store.versions.usedPartitions() : [];
+    const floors = partitions.flatMap((partition) => {
       const { floor } = this.#core.clocks.get(partition);
       return floor.length === 0 ? [] : [[partition, JSON.stringify(floor)] as const];
     });
@@ -156,8 +172,8 @@ export class Keys {
     for (let last = after; ;) {
       const rows = this.#core.store.versions.page(last, rowsAtOnce);
       for (const row of rows) {
-        const shown = show(row);
-        if (shown !== null) yield [row.key, shown];
+        const value = show(row);
+        if (value !== null) yield [row.key, value];
       }
       if (rows.length < rowsAtOnce) return;
       last = rows.at(-1)!.key;
@@ -167,7 +183,7 @@ export class Keys {
   #read(key: string): KeyVersions {
     const text = this.#core.store.versions.get(key);
     const stored = parseVersions(text);
-    if (this.#recentCharacters > recentCharacters) {
+    if (this.#recentCharacters > maxRecentCharacters) {
       this.#recent = new Map();
       this.#recentCharacters = 0;
     }
@@ -179,12 +195,12 @@ export class Keys {
   #change(partition: number, write: () => void): void {
     const before = this.#core.store.versions.partition(partition);
     write();
-    this.#count(partition, before);
+    this.#updateTotals(partition, before);
   }
 
-  #count(partition: number, before: VersionPartition): void {
+  #updateTotals(partition: number, before: VersionPartition): void {
     const after = this.#core.store.versions.partition(partition);
-    this.#rows += after.rows - before.rows;
+    this.#rowCount += after.rows - before.rows;
     this.#size += after.live - before.live;
     this.#partitions.set(partition, {
       id: partition,
@@ -192,13 +208,14 @@ export class Keys {
       rows: after.rows,
       live: after.live,
     });
-    this.#listed = null;
+    this.#partitionsCache = null;
+
     if (!this.#core.keeps(partition)) return;
-    this.#shown = null;
+    this.#sharedCache = null;
     const change = subtractHash(after.digest, before.digest);
-    for (const home of this.#core.ring.place(partition).keepers) {
-      const sum = this.#shared.get(home);
-      if (sum !== undefined) this.#shared.set(home, addHash(sum, change));
+    for (const replica of this.#core.ring.place(partition).keepers) {
+      const sum = this.#shared.get(replica);
+      if (sum !== undefined) this.#shared.set(replica, addHash(sum, change));
     }
   }
 }

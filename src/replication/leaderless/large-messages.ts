@@ -1,15 +1,16 @@
+/**
+ * Keeps retries from filling a slow link. A node repeats an unconfirmed message every 500 ms, but a value of 100 kB
+ * needs 5 s on a link of 20 kB/s, and its copies would delay all later requests. So that message is not sent again for 5
+ * s.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { LeaderlessMessage } from './message.ts';
 
-/** The speed of a very slow link. */
+/** The speed of a very slow link: 20 kB/s. */
 const charactersPerMs = 20;
 /** Even such a link delivers a smaller message before it is repeated. */
 export const largeCharacters = 4096;
 
-/**
- * Remembers the large messages that may still be on their way. Copies of them would fill a slow link, and delay all later
- * requests.
- */
 export class LargeMessages {
   readonly #arrivesAt = new Map<string, number>();
 
@@ -19,24 +20,25 @@ export class LargeMessages {
     if (size < largeCharacters || message.class === 'heartbeat') return true;
     // A message for a new incarnation of the receiver, or with more versions of its key, is no copy.
     const clock = 'versions' in message ? message.versions.clock : null;
-    const name = JSON.stringify([
+    const identity = JSON.stringify([
       to,
       message.class,
       message.id,
       'for' in message ? message.for : null,
       clock,
     ]);
-    if (this.#arrivesAt.has(name)) return false;
-    this.#arrivesAt.set(name, now + size / charactersPerMs);
+
+    if (this.#arrivesAt.has(identity)) return false;
+    this.#arrivesAt.set(identity, now + size / charactersPerMs);
     return true;
   }
 
   forgetArrived(now: number): void {
-    for (const [name, at] of this.#arrivesAt) if (at <= now) this.#arrivesAt.delete(name);
+    for (const [identity, at] of this.#arrivesAt) if (at <= now) this.#arrivesAt.delete(identity);
   }
 }
 
-/** In a batch, keys, clocks and hashes can be most of the size. */
+/** Counts only the characters of the values, except in a batch of keys, where clocks and hashes can be most of the size. */
 export function estimateSize(message: LeaderlessMessage): number {
   if (message.class === 'repaired' || message.class === 'handoff') return JSON.stringify(message).length;
   return 'versions' in message

@@ -11,17 +11,18 @@ import type { Ring } from './ring.ts';
 import { StaleReplicas, type PartitionId, type ProbedDisk, type StaleNodes } from './stale-replicas.ts';
 import type { HintCounts, LeaderlessStatus } from './status.ts';
 
+/** The form in which `memory` saves the losses. */
 export interface RememberedLosses {
   readonly discarded: readonly (readonly [DiskId, number])[];
   readonly lostWith: readonly NodeId[];
   readonly hasLostHints: boolean;
 }
 
-/** One round of probes, and the place of each partition. */
+/** One round of status probes, and the replicas of each partition. */
 export interface PlacedRound {
   readonly disks: readonly ProbedDisk[];
   readonly w: number;
-  homesOf(partition: PartitionId): readonly NodeId[];
+  replicasOf(partition: PartitionId): readonly NodeId[];
 }
 
 export class LeaderlessLosses {
@@ -57,16 +58,17 @@ export class LeaderlessLosses {
     this.#stale = null;
   }
 
-  /** Each round counts once, however often it is reported. Otherwise all partitions would seem to be at rest. */
-  findStale({ disks, w, homesOf }: PlacedRound, nowMs: number): StaleNodes {
+  /** Finds the nodes that lack writes, once for each round: compared twice, all partitions would seem to be unchanged. */
+  findStale({ disks, w, replicasOf }: PlacedRound, nowMs: number): StaleNodes {
     if (this.#stale !== null) return this.#stale;
-    const { stale, lostWith } = this.#replicas.compare(disks, homesOf, nowMs);
+    const { stale, lostWith } = this.#replicas.compare(disks, replicasOf, nowMs);
     for (const node of lostWith) this.#lostWith.add(node);
 
     this.#hasHadKeys ||= disks.some(({ partitions }) => partitions?.some(({ rows }) => rows > 0));
     for (const { id, disk } of disks) {
       // With w = 1, a disk can have acknowledged a write after its last probe, and no other node need have that.
-      if (w === 1 && this.#hasHadKeys && (this.#disks.get(id) ?? disk) !== disk) this.#lostWith.add(id);
+      const hasNewDisk = (this.#disks.get(id) ?? disk) !== disk;
+      if (w === 1 && this.#hasHadKeys && hasNewDisk) this.#lostWith.add(id);
       this.#disks.set(id, disk);
     }
     this.#stale = stale;
@@ -76,6 +78,7 @@ export class LeaderlessLosses {
   /** Takes the counters that only the built-in nodes have. Call it before `findStale`. */
   noteCounters(nodes: readonly SeenNode<LeaderlessStatus>[], ring: Ring): void {
     if (this.#stale !== null) return;
+    // Hints are gone if their disk was replaced, or if they have expired.
     const earlier = new Map(this.#hints);
     let hasDroppedHints = false;
     for (const [disk, { held }] of earlier) {
@@ -93,12 +96,16 @@ export class LeaderlessLosses {
       // A node counts from 0 after each start.
       const last = this.#counters.get(disk) ?? 0;
       this.#counters.set(disk, discarded);
-      this.#discarded.set(disk, (this.#discarded.get(disk) ?? 0) + discarded - (discarded < last ? 0 : last));
+      const growth = discarded < last ? discarded : discarded - last;
+      this.#discarded.set(disk, (this.#discarded.get(disk) ?? 0) + growth);
     }
     if (hasDroppedHints && mayBeOnlyInHints([...earlier.values()], ring)) this.#hasLostHints = true;
   }
 
-  /** Until the next round, a report can still come with the answers from before the reset. These must not count. */
+  /**
+   * Called at a reset. Until the next round, a report can still have responses from before the reset, which must not
+   * count.
+   */
   forget(): void {
     this.#replicas.forget();
     this.#stale = new Map();
@@ -109,7 +116,7 @@ export class LeaderlessLosses {
   }
 
   listNotes(rule: string): readonly HealthNote[] {
-    // Several homes discard the same version, so a sum would count it several times.
+    // Several replicas discard the same version, so a sum would count it several times.
     const notes = [...describeConflictLosses(Math.max(0, ...this.#discarded.values()), `versions ${rule}`)];
     if (this.#lostWith.size > 0)
       notes.push({
@@ -127,11 +134,14 @@ export class LeaderlessLosses {
   }
 }
 
-/** A write that has reached no home leaves a hint for each of them. Any other write shows as a stale replica. */
+/**
+ * True if there were hints for all replicas of some partition, as a write leaves them that has reached only fallback
+ * nodes (`standIns`). The loss of other hints shows as a stale replica.
+ */
 function mayBeOnlyInHints(hints: readonly HintCounts[], ring: Ring): boolean {
   const awaited = new Set(hints.flatMap(({ held }) => Object.keys(held)));
   const placements = Array.from({ length: versionPartitions }, (_, partition) => ring.place(partition));
   return placements.some(
-    ({ readers, standIns }) => standIns.length > 0 && readers.every((home) => awaited.has(home)),
+    ({ readers, standIns }) => standIns.length > 0 && readers.every((replica) => awaited.has(replica)),
   );
 }

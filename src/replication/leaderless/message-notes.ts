@@ -1,3 +1,12 @@
+/**
+ * Describes the messages between leaderless nodes for diagrams, in two steps. While the cluster runs, `takeNote` reduces
+ * a message to a compact array for the recording. Later, `explainNote` turns that note into a label:
+ *
+ *     message                          note                                label
+ *     fetch the key cart               [id, 'cart']                        cart
+ *     fetched: two siblings            [id, ['eggs', 'ham']]               eggs, ham
+ *     hint for n2 with a version       [id, 'for n2', [the version]]       the write, and "(for n2)"
+ */
 import { count } from '../../lib/text.ts';
 import { diskOfActor } from '../causality/actor.ts';
 import type { MessageClass } from '../messages/message-class.ts';
@@ -18,7 +27,9 @@ import type { LeaderlessMessage } from './message.ts';
 import type { KeyVersions, Sibling } from './siblings.ts';
 
 type VersionNote = readonly [key: string, value: string | null, actor: number, counter: number];
-/** `words` is a key for `fetch` and `forward`, and else a text for people, or the parts of one. */
+/**
+ * `words` is the key for `fetch` and `forward`, the values for `fetched`, and else a label. Only bundles have `bundled`.
+ */
 type Note = readonly [
   id?: string,
   words?: string | readonly string[],
@@ -30,7 +41,7 @@ type Note = readonly [
 const noValue = 'no value';
 const tombstone = 'deleted';
 const readRepair = 'read repair';
-const beforeHome = 'for ';
+const hintPrefix = 'for ';
 
 export const leaderlessNotes: MessageNotes = { take: takeNote, explain: explainNote };
 
@@ -41,9 +52,9 @@ function takeNote(given: Message, from: NodeId): Note {
     case 'store':
       return message.for === 'read-repair'
         ? [message.id, readRepair, noteRows([[message.key, message.versions]])]
-        : [message.id, '', noteOwnWrite(message.key, message.versions, from)];
+        : [message.id, '', noteSendersWrite(message.key, message.versions, from)];
     case 'hint':
-      return [message.id, beforeHome + message.home, noteOwnWrite(message.key, message.versions, from)];
+      return [message.id, hintPrefix + message.home, noteSendersWrite(message.key, message.versions, from)];
     case 'handoff':
       return [message.id, '', noteRows(message.rows)];
     case 'stored':
@@ -54,7 +65,8 @@ function takeNote(given: Message, from: NodeId): Note {
       return [message.id, describeValues(message.versions.siblings)];
     case 'forward': {
       const { op } = message.request;
-      return [message.id, 'key' in op ? op.key : ('keys' in op && op.keys[0]) || ''];
+      if ('key' in op) return [message.id, op.key];
+      return [message.id, 'keys' in op ? (op.keys[0] ?? '') : ''];
     }
     case 'forwarded':
       return [message.id, message.outcome.type];
@@ -67,11 +79,13 @@ function takeNote(given: Message, from: NodeId): Note {
   }
 }
 
-/** An answer needs only its id, because the text of a bundle shows no values. */
+/** A bundle of responses has no keys. They need only their ids, because the label of a bundle shows no values. */
 function noteBundle(bundle: Bundle, from: NodeId): Note {
   const { ids, keys } = bundle;
   const notes =
-    keys.length === 0 ? ids.map((id): Note => [id]) : unbundle(bundle).map((one) => takeNote(one, from));
+    keys.length === 0
+      ? ids.map((id): Note => [id])
+      : unbundle(bundle).map((message) => takeNote(message, from));
   return ['', `a bundle of ${ids.length}`, [], notes];
 }
 
@@ -80,18 +94,16 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
   const words = typeof parts === 'string' ? parts : parts.join(', ');
   if (id === undefined) return { text: '' };
   if (bundled !== undefined)
-    return { text: words, bundled: bundled.map((one) => explainNote(messageClass, one)) };
+    return { text: words, bundled: bundled.map((inner) => explainNote(messageClass, inner)) };
   if (messageClass === 'fetch' || messageClass === 'forward')
     return { text: words, id, serves: { key: words, isForward: messageClass === 'forward' } };
   if (messageClass === 'fetched' && (parts === noValue || typeof parts !== 'string')) {
-    const values = parts === noValue ? [] : parts.filter((one) => one !== tombstone);
-    return {
-      text: words,
-      id,
-      gist: { kind: 'answer', values, ...(parts !== noValue && values.length === 0 && { isDeleted: true }) },
-    };
+    const values = parts === noValue ? [] : parts.filter((value) => value !== tombstone);
+    const isDeleted = parts !== noValue && values.length === 0;
+    return { text: words, id, gist: { kind: 'answer', values, ...(isDeleted && { isDeleted }) } };
   }
   if (versions.length === 0) return { text: words, id };
+
   const writes = versions.map(([key, value, actor, counter]) => {
     return { at: formatPosition(positionOfDot({ actor, counter })), key, value };
   });
@@ -103,25 +115,26 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
   return { text: words === '' ? what : `${what} (${words})`, id, writes, ...(gist !== null && { gist }) };
 }
 
+/** What kind of repair a message is, for the picture. `home` is the replica that a hint is meant for. */
 function findGist(messageClass: MessageClass, words: string, what: string): MessageGist | null {
-  if (messageClass === 'hint') return { kind: 'hint', what, home: words.slice(beforeHome.length) };
+  if (messageClass === 'hint') return { kind: 'hint', what, home: words.slice(hintPrefix.length) };
   if (messageClass === 'handoff') return { kind: 'hinted handoff', what };
   if (messageClass === 'repaired') return { kind: 'anti-entropy', what };
   return words === readRepair ? { kind: words, what } : null;
 }
 
 /** The message has all versions of the key, but its reason is the last version that the sender has made. */
-function noteOwnWrite(key: string, { siblings }: KeyVersions, from: NodeId): readonly VersionNote[] {
-  let own: Sibling | null = null;
-  for (const one of siblings) {
-    if (nodeOfDisk(diskOfActor(one.actor)) !== from) continue;
-    if (own === null || one.actor !== own.actor || one.counter > own.counter) own = one;
+function noteSendersWrite(key: string, { siblings }: KeyVersions, from: NodeId): readonly VersionNote[] {
+  let last: Sibling | null = null;
+  for (const version of siblings) {
+    if (nodeOfDisk(diskOfActor(version.actor)) !== from) continue;
+    if (last === null || version.actor !== last.actor || version.counter > last.counter) last = version;
   }
-  return own === null ? [] : [noteVersion(key, own)];
+  return last === null ? [] : [noteVersion(key, last)];
 }
 
 function noteRows(rows: readonly (readonly [string, KeyVersions])[]): readonly VersionNote[] {
-  return rows.flatMap(([key, { siblings }]) => siblings.map((one) => noteVersion(key, one)));
+  return rows.flatMap(([key, { siblings }]) => siblings.map((version) => noteVersion(key, version)));
 }
 
 function noteVersion(key: string, { value, actor, counter }: Sibling): VersionNote {

@@ -1,3 +1,7 @@
+/**
+ * The messages between the nodes of a leaderless cluster. A write is `store` and `stored`, a read is `fetch` and
+ * `fetched`, and anti-entropy is `repair` and `repaired`. A response has the `id` of its request.
+ */
 import type { Hash48 } from '../../lib/hash.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
 import type { Outcome, Request } from '../requests/request.ts';
@@ -37,7 +41,7 @@ export type LeaderlessMessage =
       readonly key: string;
       readonly versions: KeyVersions;
     }
-  /** Asks a stand-in to keep these versions for `home`. */
+  /** Asks a fallback node to keep these versions as a hint for `home`, a replica that is suspected to be down. */
   | {
       readonly class: 'hint';
       readonly id: OperationId;
@@ -46,7 +50,7 @@ export type LeaderlessMessage =
       readonly key: string;
       readonly versions: KeyVersions;
     }
-  /** Brings hints to their home. */
+  /** Delivers hints to the replica that they are meant for. */
   | {
       readonly class: 'handoff';
       readonly id: OperationId;
@@ -56,14 +60,15 @@ export type LeaderlessMessage =
   | {
       readonly class: 'repair';
       readonly id: OperationId;
+      /** The number of the sender's layout (its list of the cluster's nodes). */
       readonly layout: number;
       readonly question: RepairQuestion;
     }
-  /** Null: the sender has another layout. */
+  /** `answer` is null if the two nodes have different layouts. */
   | { readonly class: 'repaired'; readonly id: OperationId; readonly answer: RepairAnswer | null }
   /** Confirms that the versions of the message with this id are durable at the sender. */
   | { readonly class: 'stored'; readonly id: OperationId }
-  /** With `hints`, it asks a stand-in for its hints. */
+  /** With `hints`, it asks a fallback node for its hints. */
   | { readonly class: 'fetch'; readonly id: OperationId; readonly key: string; readonly hints?: true }
   | { readonly class: 'fetched'; readonly id: OperationId; readonly versions: KeyVersions }
   /**
@@ -98,8 +103,10 @@ export type RepairAnswer =
   | { readonly about: 'ranges'; readonly ranges: readonly RangeAnswer[] }
   | {
       readonly about: 'keys';
+      /** How many of the hashes in the question `rows` covers. */
       readonly answered: number;
       readonly rows: readonly KeyRow[];
+      /** For each partition, the clock that covers its collected tombstones. */
       readonly floors: Readonly<Record<number, VersionVector>>;
     };
 
@@ -108,7 +115,7 @@ export interface RangeAnswer {
   readonly step: number;
   /** Null: the digests are equal. */
   readonly parts: readonly PartDigest[] | null;
-  /** For a partition. */
+  /** Present if the range is a whole partition. */
   readonly clock?: PartitionClock;
 }
 

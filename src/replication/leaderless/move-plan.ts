@@ -1,3 +1,14 @@
+/**
+ * Plans how keys move when a node joins or leaves. The host (the supervisor or the simulator) calls `next` again and
+ * again, and carries out each step. Each phase is a new *layout*, which all running nodes must confirm:
+ *
+ *     phase     a write needs its quorum among   reads go to        before the next phase
+ *     copying   the old and the new replicas     the old replicas   the new replicas pull from the old ones
+ *     reading   the old and the new replicas     the new replicas
+ *     leaving   the new replicas                 the new replicas   the new replicas pull again
+ *
+ * Only afterwards does a former replica drop its data. Before `leaving`, a change can go back the way it came.
+ */
 import type { ChangePhase, Layout, NodeRegions } from '../layout.ts';
 import { nodeList, type DiskId, type NodeId } from '../node-id.ts';
 import type { OperatorCommand } from '../protocol.ts';
@@ -42,23 +53,22 @@ export type MoveStep =
   | { readonly do: 'order'; readonly node: NodeId; readonly command: OperatorCommand }
   | MoveWait;
 
-/** The pulls of one new home under one layout. */
+/** The progress of one new replica under one layout. */
 interface Copying {
   readonly disk: DiskId;
+  /** The old replicas from which it has pulled everything. */
   readonly complete: Set<NodeId>;
+  /** The id of the round of anti-entropy that it has been ordered to run; null if there is none. */
   id: string | null;
 }
 
-/**
- * Decides the steps that move keys to the wanted nodes, one node at a time. The supervisor and the simulator both call it
- * again and again. A new plan can go on from any layout: it only repeats some comparisons.
- */
+/** Moves one node at a time. A new plan can go on from any layout: it only repeats some comparisons. */
 export class MovePlan {
   readonly #copying = new Map<NodeId, Copying>();
   readonly #rounds = new Map<string, RepairCounts>();
-  #layout = 0;
+  #layoutNumber = 0;
   #orders = 0;
-  /** For each new home, the old homes of each partition that it gets. */
+  /** For each node that gets partitions, the old replicas of each of them. */
   #gains = new Map<NodeId, (readonly NodeId[])[]>();
 
   /** The work for the newest change. */
@@ -70,23 +80,30 @@ export class MovePlan {
   next(facts: MoveFacts): MoveStep {
     const { layout, wanted, living } = facts;
     const { nodes, change } = layout;
-    const late = living.find(({ status }) => status?.layout !== layout.number);
-    if (late !== undefined) return waitFor(late.id, `${late.id} has not confirmed the change`, false);
+    const unconfirmed = living.find(({ status }) => status?.layout !== layout.number);
+    if (unconfirmed !== undefined)
+      return waitFor(unconfirmed.id, `${unconfirmed.id} has not confirmed the change`, false);
     if (change === null) return this.#begin(facts);
-    const goTo = (phase: ChangePhase): MoveStep => announce(layout, { change: { ...change, phase } });
+
+    // `node` joins or leaves. The operator may have taken that wish back since the change began.
     const node = findDifference(nodes, change.to)!;
-    const isWanted = wanted.includes(node) === change.to.includes(node);
-    const isAbandoned = !wanted.includes(node) && isWanted && !living.some(({ id }) => id === node);
-    if (isAbandoned && !facts.isForced)
+    const isStillWanted = wanted.includes(node) === change.to.includes(node);
+    const leavesWhileDown = !wanted.includes(node) && isStillWanted && !living.some(({ id }) => id === node);
+    if (leavesWhileDown && !facts.isForced)
       return waitFor(
         node,
         `The disk of ${node} may have the last copy of a write; only --force gives it up unread`,
         true,
       );
-    if (change.phase === 'reading') return goTo(isWanted ? 'leaving' : 'copying');
-    if (change.phase === 'copying')
-      return isWanted ? (this.#copy(facts) ?? goTo('reading')) : announce(layout, { change: null });
-    // The old homes have missed writes by now, so there is no way back.
+
+    const goTo = (phase: ChangePhase): MoveStep => announce(layout, { change: { ...change, phase } });
+    if (change.phase === 'reading') return goTo(isStillWanted ? 'leaving' : 'copying');
+    if (change.phase === 'copying') {
+      if (!isStillWanted) return announce(layout, { change: null });
+      return this.#copy(facts) ?? goTo('reading');
+    }
+
+    // In the phase `leaving`, the old replicas have missed writes, so there is no way back.
     return (
       this.#copy(facts) ??
       waitForHints(facts, change.to) ??
@@ -98,19 +115,21 @@ export class MovePlan {
     const node = findDifference(layout.nodes, wanted);
     if (node === undefined) return { do: 'nothing' };
     this.#rounds.clear();
-    const to = wanted.includes(node) ? [...layout.nodes, node] : layout.nodes.filter((one) => one !== node);
+    const to = wanted.includes(node)
+      ? [...layout.nodes, node]
+      : layout.nodes.filter((other) => other !== node);
     return announce(layout, { regions, change: { to, phase: 'copying' } });
   }
 
-  /** Null: all new homes have the data of the old ones. */
+  /** The next step of copying; null if all new replicas have the data of the old ones. */
   #copy(facts: MoveFacts): MoveStep | null {
-    if (this.#layout !== facts.layout.number) {
-      this.#layout = facts.layout.number;
+    if (this.#layoutNumber !== facts.layout.number) {
+      this.#layoutNumber = facts.layout.number;
       this.#gains = listGains(facts);
       this.#copying.clear();
     }
     for (const [id, sources] of this.#gains) {
-      const node = facts.living.find((one) => one.id === id);
+      const node = facts.living.find((other) => other.id === id);
       if (node === undefined) return waitFor(id, `${id} must get keys, but is down`, true);
       const step = this.#copyTo(node, sources, facts);
       if (step !== null) return step;
@@ -125,22 +144,29 @@ export class MovePlan {
   ): MoveStep | null {
     if (this.#copying.get(id)?.disk !== disk) this.#copying.set(id, { disk, complete: new Set(), id: null });
     const copying = this.#copying.get(id)!;
+    const isLiving = (node: NodeId): boolean => living.some((other) => other.id === node);
+
+    // Take in the result of the round that was ordered last.
     const { round } = status!;
     if (round !== null && round.id === copying.id) {
       this.#rounds.set(round.id, round.counts);
       if (round.running) return waitFor(id, `${id} copies keys`, false);
       for (const peer of round.complete) copying.complete.add(peer);
       copying.id = null;
-      const failure = round.failed.find(({ node }) => living.some((one) => one.id === node));
+      const failure = round.failed.find(({ node }) => isLiving(node));
       if (failure !== undefined) return { ...waitFor(failure.node, failure.why, true), asker: id };
     }
-    const missing = sources.map((homes) => homes.filter((home) => !copying.complete.has(home)));
-    const from = [...new Set(missing.flat())].filter((home) => living.some((one) => one.id === home));
+
+    // Pull from every old replica that runs.
+    const missing = sources.map((replicas) => replicas.filter((node) => !copying.complete.has(node)));
+    const from = [...new Set(missing.flat())].filter((node) => isLiving(node));
     if (from.length > 0) {
-      copying.id ??= `move ${this.#layout}.${(this.#orders += 1)}`;
+      copying.id ??= `move ${this.#layoutNumber}.${(this.#orders += 1)}`;
       return { do: 'order', node: id, command: { kind: 'repair', id: copying.id, from, collect: false } };
     }
-    const down = missing.find((homes) => homes.length >= settings.w);
+
+    // The rest are down. If they are fewer than w, each acknowledged write is also on a replica that was copied.
+    const down = missing.find((replicas) => replicas.length >= settings.w);
     if (down === undefined) return null;
     return waitFor(
       down[0]!,
@@ -169,9 +195,12 @@ function listGains({ layout, settings }: MoveFacts): Map<NodeId, (readonly NodeI
 /** The hints of a node that leaves would go with its disk. */
 function waitForHints({ living }: MoveFacts, staying: readonly NodeId[]): MoveWait | null {
   for (const { id, status } of living) {
-    const [home] = Object.keys(status!.hints.held);
-    if (staying.includes(id) || home === undefined) continue;
-    return { ...waitFor(home, `${id} holds hints for ${home}`, status!.suspects.includes(home)), asker: id };
+    const [receiver] = Object.keys(status!.hints.held);
+    if (staying.includes(id) || receiver === undefined) continue;
+    return {
+      ...waitFor(receiver, `${id} holds hints for ${receiver}`, status!.suspects.includes(receiver)),
+      asker: id,
+    };
   }
   return null;
 }

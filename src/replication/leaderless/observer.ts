@@ -1,3 +1,8 @@
+/**
+ * Turns the statuses of the built-in leaderless nodes into the report that `replab status` shows. The nodes have no log
+ * to compare, so the observer goes by the digests of their keys and by their hints (writes that they keep for other
+ * nodes). A healthy cluster gets the summary "each key is on 3 of 3 nodes (w 2, r 2), and all of them agree".
+ */
 import { firstLayout } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
 import {
@@ -52,11 +57,10 @@ export interface HintTotals {
 }
 
 interface HintsView extends HintTotals {
-  /** The held hints by their home. */
+  /** The number of held hints for each node that is to receive them. */
   readonly homes: HintCounts['held'];
 }
 
-/** Judges the built-in nodes without a leader, by their digests and their hints. */
 export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
@@ -70,6 +74,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
     this.#cluster = cluster;
   }
 
+  /** Takes a round of probes. The cluster is moving if its data have changed, or if a write or a repair is under way. */
   note(answers: readonly ProbeAnswer<LeaderlessStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const fingerprint = fingerprintReplicas(answered);
@@ -106,8 +111,8 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       state,
       partitions: replicas?.[0]!.partitions ?? null,
     }));
-    const homesOf = (partition: PartitionId): readonly NodeId[] => ring.place(Number(partition)).readers;
-    const stale = this.#losses.findStale({ disks, w: settings.w, homesOf }, nowMs);
+    const replicasOf = (partition: PartitionId): readonly NodeId[] => ring.place(Number(partition)).readers;
+    const stale = this.#losses.findStale({ disks, w: settings.w, replicasOf }, nowMs);
 
     const shard = reportShard(nodes, { settings, ring }, stale);
     const tombstones = nodes.reduce((sum, { replicas }) => sum + (replicas?.[0]!.tombstones ?? 0), 0);
@@ -134,7 +139,7 @@ function reportShard(
     replicas === null ? [] : [{ id, status: replicas[0]! }],
   );
   const members = nodes.map(({ id }) => id);
-  // Before this check, a digest only says what the data should be.
+  // Until a node has checked its data against its digests (the audit), a digest only says what the data should be.
   const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited)?.id;
   const undelivered = findUndelivered(answered);
   const { report, clause, differing } = judgeAgreement({ members, answered, unaudited, undelivered });
@@ -146,24 +151,36 @@ function reportShard(
     ...report,
     writes: answered.reduce((sum, { status }) => sum + status.written, 0),
     replicas: Object.fromEntries(
-      answered.map(({ id, status }): [NodeId, LeaderlessReplicaReport] => {
-        const differsFrom = differing.get(id)!;
-        const { keys, suspects, stopped, pending, repairs, tombstones, leftover, antiEntropy } = status;
-        const own = {
-          differsFrom,
-          repairs: repairs + antiEntropy.keysCopied,
-          hints: viewHints(status.hints),
-          tombstones,
-          leftover,
-          antiEntropy,
-          written: status.written,
-          ...viewStaleness(id, stale),
-        };
-        const behind =
-          differsFrom.length === 0 && !answered.some((one) => id in one.status.hints.held) ? 0 : null;
-        return [id, { role: 'replica', behind, troubles: [], keys, suspects, stopped, pending, ...own }];
-      }),
+      answered.map((node) => [node.id, reportReplica(node, answered, differing.get(node.id)!, stale)]),
     ),
+  };
+}
+
+function reportReplica(
+  { id, status }: AnsweredReplica,
+  answered: readonly AnsweredReplica[],
+  differsFrom: readonly NodeId[],
+  stale: StaleNodes,
+): LeaderlessReplicaReport {
+  const { keys, suspects, stopped, pending, repairs, tombstones, leftover, antiEntropy, written } = status;
+  const awaitsHints = answered.some((other) => id in other.status.hints.held);
+  return {
+    role: 'replica',
+    // Without a log, the lag is known only if it is zero.
+    behind: differsFrom.length === 0 && !awaitsHints ? 0 : null,
+    troubles: [],
+    keys,
+    suspects,
+    stopped,
+    pending,
+    differsFrom,
+    repairs: repairs + antiEntropy.keysCopied,
+    hints: viewHints(status.hints),
+    tombstones,
+    leftover,
+    antiEntropy,
+    written,
+    ...viewStaleness(id, stale),
   };
 }
 
@@ -172,7 +189,7 @@ function viewHints({ held: homes, delivered, expired }: HintCounts): HintsView {
 }
 
 export function sumHints(all: readonly HintTotals[]): HintTotals {
-  const sum = (name: keyof HintTotals): number => all.reduce((total, one) => total + one[name], 0);
+  const sum = (name: keyof HintTotals): number => all.reduce((total, hints) => total + hints[name], 0);
   return { held: sum('held'), delivered: sum('delivered'), expired: sum('expired') };
 }
 
@@ -186,7 +203,8 @@ function listNotes(
   tombstones: number,
 ): readonly HealthNote[] {
   const notes = [...listOverlapNotes(settings)];
-  // Only a held hint is news by itself. If an expired one is missed, a replica is stale, or a note tells of the loss.
+  // Only held hints need attention. The loss of an expired hint shows elsewhere: as a stale replica, or in a note of its
+  // own.
   if (settings.sloppy || Object.values(hints).some((count) => count > 0))
     notes.push({ text: describeHints(hints), ...(hints.held === 0 && { isRoutine: true }) });
 
@@ -195,11 +213,11 @@ function listNotes(
   return notes;
 }
 
-/** Homes can be equal and still lack a write that is only in hints, or in a partition that has moved. */
+/** Replicas can be equal and still lack a write that is only in hints, or in a partition that has moved. */
 function findUndelivered(answered: readonly AnsweredReplica[]): NodeDifference | null {
   for (const { id, status } of answered) {
-    const home = answered.find((one) => one.id in status.hints.held);
-    if (home !== undefined) return differAt(home.id, `has yet to get hints from ${id}`);
+    const receiver = answered.find((other) => other.id in status.hints.held);
+    if (receiver !== undefined) return differAt(receiver.id, `has yet to get hints from ${id}`);
     if (status.leftover > 0) return differAt(id, 'still has keys that have moved');
   }
   return null;

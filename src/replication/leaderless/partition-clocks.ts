@@ -1,11 +1,19 @@
+/**
+ * Each replica has a version vector for each partition (a group of keys), which says what it has received there. A
+ * version is identified by its *dot*: its *actor*, and the actor's count of writes in the partition. When n1:1, n1:2 and
+ * n1:4 have arrived, `applied` is n1:2. Tombstones can be collected once the clocks of all replicas cover them.
+ *
+ * This class also issues the dots of this node, which must be unique for ever. An actor is a disk and a *term*. A clock
+ * with n1:7 covers all earlier writes of that actor, so a disk begins a new term when it no longer has all that it
+ * wrote.
+ */
 import { actorOf } from '../causality/actor.ts';
 import { noDisk, type DiskId } from '../node-id.ts';
 import type { Store } from '../store/store.ts';
 import { counterIn, joinClocks, type Dot, type VersionVector } from '../causality/version-vector.ts';
 
-/** The knowledge of a home about all keys of one partition. */
 export interface PartitionClock {
-  /** The home has each version that this clock covers, unless the version was replaced. */
+  /** The replica has each version that this clock covers, unless the version was replaced. */
   readonly applied: VersionVector;
   /** The joined clocks of the keys whose tombstones were collected. `applied` covers it. */
   readonly floor: VersionVector;
@@ -16,7 +24,10 @@ export interface StoredClock extends PartitionClock {
   readonly disk: DiskId;
   readonly term: number;
   readonly counter: number;
-  /** Whether the node made the versions of this term as a home. Null: the term has ended. */
+  /**
+   * Whether the node made the versions of this term as a natural replica, and not as a fallback node. Null: the term has
+   * ended.
+   */
   readonly asHome: boolean | null;
 }
 
@@ -27,7 +38,6 @@ export function parseStoredClock(text: string | null): StoredClock {
   return text === null ? emptyClock : (JSON.parse(text) as StoredClock);
 }
 
-/** The clocks of the partitions of this node, in its store. */
 export class PartitionClocks {
   readonly #store: Store;
   readonly #disk: DiskId;
@@ -43,15 +53,18 @@ export class PartitionClocks {
     return { applied, floor };
   }
 
-  /** Names a new version. `above` returns a counter that the new one must exceed. */
+  /** Issues the dot of a new version. `above` returns a counter that the new one must exceed. */
   nextDot(partition: number, asHome: boolean, above: (actor: Dot['actor']) => number): Dot {
     const stored = this.#read(partition);
     const disk = this.#disk;
     // A copy of a disk has another id, under which it has written nothing yet.
     const last = stored.disk === disk ? stored : firstTerm;
-    const { term, counter: made } = last.asHome === asHome ? last : { term: last.term + 1, counter: 0 };
+    const continuesTerm = last.asHome === asHome;
+    const term = continuesTerm ? last.term : last.term + 1;
+    const lastCounter = continuesTerm ? last.counter : 0;
+
     const actor = actorOf(disk, term);
-    const counter = Math.max(made, above(actor)) + 1;
+    const counter = Math.max(lastCounter, above(actor)) + 1;
     const applied = asHome ? joinClocks(stored.applied, [[actor, counter]]) : stored.applied;
     this.#change(partition, { applied, disk, term, counter, asHome });
     return { actor, counter };
@@ -66,7 +79,7 @@ export class PartitionClocks {
     }
   }
 
-  /** This node must have joined all keys of the partition that `other` stands for. */
+  /** Takes over another clock. This node must already have joined all versions that `other` covers. */
   merge(partition: number, other: PartitionClock): void {
     const { applied, floor } = this.#read(partition);
     this.#change(partition, {
@@ -75,7 +88,7 @@ export class PartitionClocks {
     });
   }
 
-  /** A stand-in knows its own versions only from its hints, so its term ends when one of these goes. */
+  /** A fallback node has its own versions only in its hints, so its term ends when one of these is removed. */
   noteHintRemoved(partition: number): void {
     if (this.#read(partition).asHome === false) this.#change(partition, { asHome: null });
   }

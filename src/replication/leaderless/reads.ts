@@ -1,3 +1,12 @@
+/**
+ * Coordinates a quorum read, and read repair. The node fetches a key from all replicas that it does not suspect to be
+ * down, and returns the join (the merged versions) of the first r responses. With r = 2, if n1 has "Oslo" and n2 its
+ * successor "Lima", the client gets "Lima". Then n1 is sent "Lima", as is any replica whose response comes later and is
+ * stale.
+ *
+ * With `read-repair=sync`, the reply waits until enough replicas have stored what it shows. With `sloppy-reads=on`,
+ * fallback nodes respond from their hints, in place of suspected replicas. Some writes also begin with a read.
+ */
 import { nodeList, type NodeId } from '../node-id.ts';
 import { isWrite, type Outcome, type Result, type Version } from '../requests/request.ts';
 import { describeQuorum, isMet, unmetIn, type Quorum } from '../requests/levels.ts';
@@ -13,31 +22,31 @@ import {
   oneValueOf,
   valuesOf,
 } from './siblings.ts';
-import { StandIns } from './fallback-nodes.ts';
+import { FallbackNodes } from './fallback-nodes.ts';
 import type { Task } from './task.ts';
 import { Waiting } from './waiting.ts';
 import { joinClocks, positionOfDot } from '../causality/version-vector.ts';
 import type { LeaderlessCore } from './core.ts';
 
-/** The versions at each home that has answered. */
-type Held = ReadonlyMap<NodeId, KeyVersions>;
+/** The versions at each replica that has responded. */
+type Responses = ReadonlyMap<NodeId, KeyVersions>;
 
 interface Read {
   readonly id: OperationId;
   readonly task: Task;
   readonly untilMs: number;
-  /** The homes that were asked: all that were not suspected. */
-  readonly asked: readonly NodeId[];
-  readonly standIns: StandIns;
-  /** The versions at each home that has answered. After a repair was sent, these include the repaired ones. */
-  readonly held: Map<NodeId, KeyVersions>;
-  /** The join of all answers. */
+  /** The replicas that were not suspected when the read began. */
+  readonly contacted: readonly NodeId[];
+  readonly fallbacks: FallbackNodes;
+  /** Once a repair has been sent to a replica, its entry has the repaired versions. */
+  readonly responses: Map<NodeId, KeyVersions>;
+  /** The join of all responses so far. */
   joined: KeyVersions;
-  /** The versions for the client: the join of the first answers. Null until there are enough answers. */
+  /** The versions for the client: `joined` at the moment when a quorum had responded. Null until then. */
   shown: KeyVersions | null;
   /** Nodes that are known to have all versions of `shown` on their disks. */
   readonly holders: Set<NodeId>;
-  answered: boolean;
+  hasReplied: boolean;
 }
 
 /** A write that had to read its context first, and the result of this read. */
@@ -47,7 +56,6 @@ export interface FirstRead {
   readonly sources: Pick<Extract<Outcome, { type: 'ok' }>, 'copies' | 'holders' | 'standIns'>;
 }
 
-/** Reads a key at several replicas, and repairs those that have less than others. */
 export class Reads {
   readonly #parts: LeaderlessParts;
   readonly #write: (read: FirstRead) => void;
@@ -66,13 +74,13 @@ export class Reads {
       id: core.newOperation().id,
       task,
       untilMs: task.untilMs,
-      asked: task.replicas.filter((node) => !detector.isSuspected(node)),
-      standIns: new StandIns(this.#parts, task),
-      held: new Map(),
+      contacted: task.replicas.filter((node) => !detector.isSuspected(node)),
+      fallbacks: new FallbackNodes(this.#parts, task),
+      responses: new Map(),
       joined: noVersions,
       shown: null,
       holders: new Set(),
-      answered: false,
+      hasReplied: false,
     };
     this.#waiting.add(read.id, read);
     this.#fetch(read);
@@ -80,8 +88,8 @@ export class Reads {
 
   onFetched(from: NodeId, { id, versions }: MessageOf<'fetched'>): void {
     const read = this.#waiting.get(id);
-    if (read === undefined || read.held.has(from)) return;
-    this.#take(read, from, versions);
+    if (read === undefined || read.responses.has(from)) return;
+    this.#addResponse(read, from, versions);
     this.#advance(read);
   }
 
@@ -96,23 +104,23 @@ export class Reads {
   /** Some reads may now wait for a suspected node. */
   onSuspicion(): void {
     for (const read of this.#waiting.all()) {
-      if (read.answered) this.#advance(read);
+      if (read.hasReplied) this.#advance(read);
       else this.#fetch(read);
     }
   }
 
-  /** Ends all reads, and returns the tasks that have no answer yet. */
+  /** Ends all reads, and returns the tasks whose clients still wait. */
   takeOpen(): readonly Task[] {
     const reads = this.#waiting.all();
     for (const { id } of reads) this.#waiting.delete(id);
-    return reads.flatMap(({ task, answered }) => (answered ? [] : [task]));
+    return reads.flatMap(({ task, hasReplied }) => (hasReplied ? [] : [task]));
   }
 
   /** Repeats messages that may have been lost, as long as a client waits for the result. */
   repeat(): void {
     for (const read of this.#waiting.takeSilent()) {
-      if (read.answered) continue;
-      for (const node of read.held.keys()) {
+      if (read.hasReplied) continue;
+      for (const node of read.responses.keys()) {
         if (read.shown !== null && !read.holders.has(node)) this.#store(read, node);
       }
       this.#fetch(read);
@@ -121,101 +129,123 @@ export class Reads {
 
   onDeadline(): void {
     for (const read of this.#waiting.takeDue()) {
-      const { task, held, holders } = read;
-      if (read.answered) continue;
-      if (task.op.kind === 'versions') this.#answer(read, read.joined);
+      const { task, responses, holders } = read;
+      if (read.hasReplied) continue;
+      if (task.op.kind === 'versions') this.#reply(read, read.joined);
       else if (read.shown === null)
-        this.#refuse(read, unansweredIn(read), `only ${nodeList([...held.keys()])} answered`);
+        this.#refuse(read, unansweredIn(read), `only ${nodeList([...responses.keys()])} answered`);
       else {
-        const unmet = unmetIn(task.need, (home) => holders.has(home));
+        const unmet = unmetIn(task.writeQuorum, (replica) => holders.has(replica));
         this.#refuse(read, unmet, `only ${nodeList([...holders])} confirmed to have the newest versions`);
       }
     }
   }
 
-  /** Asks the nodes that have yet to answer. */
+  /** Asks the nodes that have yet to respond. */
   #fetch(read: Read): void {
     const { core, keys, hints } = this.#parts;
-    const { id, asked, held, standIns } = read;
+    const { id, contacted, responses, fallbacks } = read;
     const { key } = read.task;
-    standIns.choose((home) => held.has(home));
+    fallbacks.choose((replica) => responses.has(replica));
     if (this.#refuseIfHopeless(read)) return;
-    for (const node of asked) {
-      if (held.has(node)) continue;
-      if (node === core.self) this.#take(read, node, keys.get(key));
+
+    for (const node of contacted) {
+      if (responses.has(node)) continue;
+      if (node === core.self) this.#addResponse(read, node, keys.get(key));
       else core.send(node, { class: 'fetch', id, key });
     }
-    for (const { node } of standIns.awaited) {
-      if (node === core.self) this.#take(read, node, hints.get(key));
+    for (const { node } of fallbacks.awaited) {
+      if (node === core.self) this.#addResponse(read, node, hints.get(key));
       else core.send(node, { class: 'fetch', id, key, hints: true });
     }
     this.#advance(read);
   }
 
-  #take(read: Read, from: NodeId, versions: KeyVersions): void {
+  #addResponse(read: Read, from: NodeId, versions: KeyVersions): void {
     const { key, settings } = read.task;
     const rule = settings.versions;
     read.joined = this.#parts.core.discards.join(partitionOf(key), read.joined, versions, settings);
-    if (read.standIns.has(from)) return read.standIns.noteAnswer(from);
-    read.held.set(from, versions);
+    if (read.fallbacks.has(from)) return read.fallbacks.noteResponse(from);
+    read.responses.set(from, versions);
     if (read.shown !== null && containsVersions(versions, read.shown, rule)) read.holders.add(from);
   }
 
-  /** Answers, repairs and ends a read, as far as that is possible now. */
+  /** Replies, repairs and ends a read, as far as its responses allow. */
   #advance(read: Read): void {
-    const { task, held, asked } = read;
-    const isComplete = asked.every((node) => held.has(node) || this.#parts.detector.isSuspected(node));
+    const { task, responses, contacted } = read;
+    const isComplete = contacted.every(
+      (node) => responses.has(node) || this.#parts.detector.isSuspected(node),
+    );
     if (task.op.kind === 'versions') {
-      if (isComplete) this.#answer(read, read.joined);
-    } else if (!this.#hasEnough(read)) return;
-    else if (isWrite(task.op)) {
+      // This operation lists the versions of each replica, so it waits for all and repairs none.
+      if (isComplete) this.#reply(read, read.joined);
+    } else if (!this.#hasEnough(read)) {
+      return;
+    } else if (isWrite(task.op)) {
       this.#waiting.delete(read.id);
       this.#write({ task, seen: read.joined, sources: sourcesOf(read) });
     } else {
-      read.shown ??= this.#show(read);
-      const behind = task.settings.readRepair === 'off' ? [] : this.#repairOwnCopy(read);
-      const isHeld =
-        read.shown.clock.length === 0 ||
-        isMet(task.need, (home) => read.holders.has(home) || read.standIns.covers(home));
-      if (!read.answered && isHeld) this.#answer(read, read.shown);
-      // An answer that does not wait for the repair leaves before it.
-      for (const node of behind) this.#store(read, node);
+      this.#replyAndRepair(read);
     }
-    if (isComplete && read.answered) this.#waiting.delete(read.id);
+    if (isComplete && read.hasReplied) this.#waiting.delete(read.id);
   }
 
-  /** A stand-in has only the newest writes. So it counts only where the homes that may still answer are too few. */
+  #replyAndRepair(read: Read): void {
+    const { task } = read;
+    read.shown ??= this.#chooseShown(read);
+    const stale = task.settings.readRepair === 'off' ? [] : this.#startRepair(read);
+
+    // The write quorum of a read is empty unless read repair is synchronous.
+    const isStored =
+      read.shown.clock.length === 0 ||
+      isMet(task.writeQuorum, (replica) => read.holders.has(replica) || read.fallbacks.covers(replica));
+    if (!read.hasReplied && isStored) this.#reply(read, read.shown);
+
+    // The repairs are sent last, so that a reply that does not wait for them leaves first.
+    for (const node of stale) this.#store(read, node);
+  }
+
+  /**
+   * Whether a read quorum has responded. A fallback node has only recent writes, so it counts only if no replica of its
+   * group is still expected to respond.
+   */
   #hasEnough(read: Read): boolean {
-    const { held, standIns } = read;
+    const { responses, fallbacks } = read;
     if (read.shown !== null) return true;
-    const isAwaited = (home: NodeId): boolean => !held.has(home) && this.#mayAnswer(read, home);
-    const short = unansweredIn(read);
-    if (short.some(({ among }) => among.some(isAwaited))) return false;
-    return isMet(short, (home) => held.has(home) || standIns.covers(home));
+    const isAwaited = (replica: NodeId): boolean =>
+      !responses.has(replica) && this.#mayRespond(read, replica);
+    const unmet = unansweredIn(read);
+    if (unmet.some(({ among }) => among.some(isAwaited))) return false;
+    return isMet(unmet, (replica) => responses.has(replica) || fallbacks.covers(replica));
   }
 
-  #mayAnswer({ asked, held }: Read, home: NodeId): boolean {
-    return held.has(home) || (asked.includes(home) && !this.#parts.detector.isSuspected(home));
+  #mayRespond({ contacted, responses }: Read, replica: NodeId): boolean {
+    return (
+      responses.has(replica) || (contacted.includes(replica) && !this.#parts.detector.isSuspected(replica))
+    );
   }
 
-  #show(read: Read): KeyVersions {
-    for (const [node, versions] of read.held) {
+  /** Returns the versions for the client, and notes the replicas that already have them. */
+  #chooseShown(read: Read): KeyVersions {
+    for (const [node, versions] of read.responses) {
       if (containsVersions(versions, read.joined, read.task.settings.versions)) read.holders.add(node);
     }
     return read.joined;
   }
 
-  /** Returns the other nodes that need a repair, and counts them as repaired. */
-  #repairOwnCopy(read: Read): readonly NodeId[] {
-    const { task, held, joined } = read;
-    const behind: NodeId[] = [];
-    for (const [node, versions] of held) {
+  /**
+   * Repairs this node's copy if it is stale. Returns the other stale replicas, to which the caller must send the repair.
+   */
+  #startRepair(read: Read): readonly NodeId[] {
+    const { task, responses, joined } = read;
+    const stale: NodeId[] = [];
+    for (const [node, versions] of responses) {
       if (containsVersions(versions, joined, task.settings.versions)) continue;
-      held.set(node, joined);
+      responses.set(node, joined);
       if (node === this.#parts.core.self) this.#store(read, node);
-      else behind.push(node);
+      else stale.push(node);
     }
-    return behind;
+    return stale;
   }
 
   #store({ id, task, joined, holders }: Read, node: NodeId): void {
@@ -227,13 +257,13 @@ export class Reads {
 
   /** Refuses a read if too few replicas are left that can answer. */
   #refuseIfHopeless(read: Read): boolean {
-    const { task, standIns } = read;
+    const { task, fallbacks } = read;
     if (task.op.kind === 'versions') return false;
-    const suspects = task.replicas.filter((home) => !this.#mayAnswer(read, home));
+    const suspects = task.replicas.filter((replica) => !this.#mayRespond(read, replica));
     if (suspects.length === 0) return false;
     const unmet = unmetIn(
-      [...task.answers, ...task.need],
-      (home) => !suspects.includes(home) || standIns.mayCover(home),
+      [...task.readQuorum, ...task.writeQuorum],
+      (replica) => !suspects.includes(replica) || fallbacks.mayCover(replica),
     );
     if (unmet.length === 0) return false;
     this.#waiting.delete(read.id);
@@ -247,23 +277,23 @@ export class Reads {
     this.#parts.core.refuse(task.asker, `${operation} needs ${describeQuorum(unmet)}, but ${why}`, suspects);
   }
 
-  #answer(read: Read, shown: KeyVersions): void {
+  #reply(read: Read, shown: KeyVersions): void {
     const { core } = this.#parts;
-    read.answered = true;
+    read.hasReplied = true;
     core.answer(read.task.asker, {
       type: 'ok',
       ...sourcesOf(read),
-      ...formReadResult(core, read.task, shown, read.held),
+      ...formReadResult(core, read.task, shown, read.responses),
     });
   }
 }
 
-function unansweredIn({ task, held }: Read): Quorum {
-  return unmetIn(task.answers, (home) => held.has(home));
+function unansweredIn({ task, responses }: Read): Quorum {
+  return unmetIn(task.readQuorum, (replica) => responses.has(replica));
 }
 
-function sourcesOf({ held, standIns }: Read): FirstRead['sources'] {
-  return { copies: held.size, holders: [...held.keys()], ...standIns.named };
+function sourcesOf({ responses, fallbacks }: Read): FirstRead['sources'] {
+  return { copies: responses.size, holders: [...responses.keys()], ...fallbacks.outcomeField };
 }
 
 /** The result of a read, in the form that its operation asks for. */
@@ -271,16 +301,21 @@ function formReadResult(
   core: LeaderlessCore,
   task: Task,
   shown: KeyVersions,
-  held: Held,
+  responses: Responses,
 ): Pick<Extract<Outcome, { type: 'ok' }>, 'at' | 'result' | 'context'> {
   const { key, op } = task;
-  // Other reads do not show all values, and a write replaces everything that its context covers.
+  // A write replaces all that its context covers, so only a read that shows all values returns one. It is joined with
+  // the context that the client sent, so a client need keep only the newest one for each key.
   const showsAll = op.kind === 'get' || op.kind === 'versions';
   const context = core.formatContext(key, joinClocks(knownClock(shown), task.context ?? []));
-  return { at: newestPosition(shown), result: resultOf(task, shown, held), ...(showsAll ? { context } : {}) };
+  return {
+    at: newestPosition(shown),
+    result: resultOf(task, shown, responses),
+    ...(showsAll ? { context } : {}),
+  };
 }
 
-function resultOf({ op, replicas }: Task, shown: KeyVersions, held: Held): Result {
+function resultOf({ op, replicas }: Task, shown: KeyVersions, responses: Responses): Result {
   const values = valuesOf(shown);
   switch (op.kind) {
     case 'mget':
@@ -290,13 +325,13 @@ function resultOf({ op, replicas }: Task, shown: KeyVersions, held: Held): Resul
     case 'versions':
       return {
         kind: 'replicas',
-        replicas: replicas.map((node) => ({ node, versions: versionsAt(held.get(node)) })),
+        replicas: replicas.map((node) => ({ node, versions: versionsAt(responses.get(node)) })),
       };
     default:
       return { kind: 'siblings', values };
   }
 }
 
-function versionsAt(held: KeyVersions | undefined): readonly Version[] | null {
-  return held?.siblings.map((one) => ({ at: positionOfDot(one), value: one.value })) ?? null;
+function versionsAt(responses: KeyVersions | undefined): readonly Version[] | null {
+  return responses?.siblings.map((version) => ({ at: positionOfDot(version), value: version.value })) ?? null;
 }

@@ -1,3 +1,9 @@
+/**
+ * One node of a leaderless (Dynamo-style) cluster, as a state machine without I/O: `step` takes an input, passes it to
+ * the part that handles it, and returns the effects. A client's put with a context, for example, goes to `Writes`, which
+ * makes the version, and on to `WriteCopies`. The effects are a `store` for each other replica; a later `stored` yields
+ * the reply.
+ */
 import { unreachable } from '../../lib/assert.ts';
 import type { Layout } from '../layout.ts';
 import { zeroPosition } from '../log/position.ts';
@@ -31,7 +37,6 @@ import { Writes } from './writes.ts';
 import type { NodeId } from '../node-id.ts';
 import { partitionOf } from './ring.ts';
 
-/** One node of a cluster without a leader. Rules: README.md. */
 export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   readonly #core: LeaderlessCore;
   readonly #parts: LeaderlessParts;
@@ -129,8 +134,10 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     core.configure(options, layout);
     detector.onConfigured();
     if (layout.number === before) return;
+
     for (const part of [keys, this.#leftovers, this.#handoff, this.#antiEntropy, this.#copies])
       part.onLayout();
+    // Open reads begin again, because their keys may have other replicas in the new layout.
     for (const { asker, request, untilMs } of this.#reads.takeOpen()) this.#begin(asker, request, untilMs);
   }
 
@@ -144,6 +151,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
       case 'handoff':
         return serveStore(this.#parts, from, message);
       case 'stored':
+        // Only the part that has issued the id reacts.
         this.#copies.onStored(from, message);
         this.#reads.onStored(from, message);
         return this.#handoff.onStored(from, message);
@@ -171,16 +179,17 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
 
   #onRequest(asker: Asker, request: Request): void {
     const core = this.#core;
-    const result = this.#readHere(request);
+    const result = this.#readLocally(request);
     if (result === null) return this.#begin(asker, request, core.now + core.settings.writeTimeoutMs);
-    const part = (['level', 'replicas', 'context'] as const).find((one) => request[one] !== undefined);
+
+    const part = (['level', 'replicas', 'context'] as const).find((name) => request[name] !== undefined);
     const detail = `this operation reads only its own node, so it does not follow \`${part}\``;
     if (part === undefined) core.answer(asker, { type: 'ok', at: zeroPosition, copies: 1, result });
     else core.answer(asker, { type: 'refused', code: 'unsupported', detail });
   }
 
-  /** Reads of all keys that this node has. Null: the operation is about single keys. */
-  #readHere({ op }: Request): Result | null {
+  /** Carries out an operation that reads only this node, such as a scan. Null: the operation is about one key. */
+  #readLocally({ op }: Request): Result | null {
     const { keys, hints } = this.#parts;
     switch (op.kind) {
       case 'size':
@@ -199,11 +208,14 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   /** A forwarded write is never forwarded again: if this node cannot make it, the sender gets a refusal. */
   #begin(asker: Asker, request: Request, untilMs: number): void {
     const task = taskOf(this.#core, asker, request, untilMs);
-    if ('type' in task) this.#core.answer(asker, task);
-    else if (!isWrite(task.op)) this.#reads.begin(task);
-    else if (asker.kind === 'client' && !this.#writes.canMake(task)) this.#forwards.begin(task);
-    else if (!this.#writes.needsRead(task)) this.#writes.begin(task, null);
-    else if (!this.#writes.refuseIfHopeless(task)) this.#reads.begin(task);
+    const isRefusal = 'type' in task;
+    if (isRefusal) return this.#core.answer(asker, task);
+    if (!isWrite(task.op)) return this.#reads.begin(task);
+
+    if (asker.kind === 'client' && !this.#writes.canMake(task)) return this.#forwards.begin(task);
+    if (!this.#writes.needsRead(task)) return this.#writes.begin(task, null);
+    // `Reads` passes the task on to `Writes` once it has read the key.
+    if (!this.#writes.refuseIfHopeless(task)) this.#reads.begin(task);
   }
 
   #onTick(): void {
@@ -233,18 +245,22 @@ function serveStore(parts: LeaderlessParts, from: NodeId, message: WithVersions)
   if (takeVersions(parts, message)) parts.core.send(from, { class: 'stored', id: message.id });
 }
 
-/** A node that does not keep the key stays silent, because an empty answer would count as that of a home. */
+/** A node that does not store the key stays silent, because its empty response would count towards the quorum. */
 function serveFetch({ core, keys, hints }: LeaderlessParts, from: NodeId, message: MessageOf<'fetch'>): void {
   const { id, key } = message;
   if (message.hints === true) core.send(from, { class: 'fetched', id, versions: hints.get(key) });
   else if (core.keeps(partitionOf(key))) core.send(from, { class: 'fetched', id, versions: keys.get(key) });
 }
 
+/** Stores the versions of a message as keys or as a hint. False if this node does not take them. */
 function takeVersions({ core, keys, hints }: LeaderlessParts, message: WithVersions): boolean {
   const { for: incarnation } = message;
+  // A write for an earlier process has waited in a queue. This node was down then, and must have missed the write.
   if (incarnation !== null && incarnation !== 'read-repair' && !core.isSameProcess(incarnation)) return false;
+
   if (message.class === 'handoff') return message.rows.every((row) => keys.join(...row) !== 'refused');
   const { key, versions } = message;
   if (message.class === 'store') return keys.join(key, versions, incarnation === 'read-repair') !== 'refused';
+  // Only a fallback node of the key takes a hint.
   return core.ring.placeKey(key).standIns.includes(core.self) && hints.add(message.home, key, versions);
 }

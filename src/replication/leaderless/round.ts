@@ -1,3 +1,12 @@
+/**
+ * One round of anti-entropy at one node. In a cluster of three, n1 pulls what it lacks from n2, then from n3, and then
+ * collects the tombstones that all replicas are known to have. One peer follows the other, so that a missing key is
+ * copied only once.
+ *
+ * Each of these jobs is a generator, which yields questions for the peer, and which this class resumes with the
+ * responses. A pull fails if the peer is silent, or has another disk or another list of nodes, or if the local disk is
+ * full. The keys that were copied by then stay.
+ */
 import { utf8Bytes } from '../../lib/text.ts';
 import type { NodeId } from '../node-id.ts';
 import type { MessageInput, OperatorCommand } from '../protocol.ts';
@@ -11,11 +20,11 @@ import { repeatMs } from './waiting.ts';
 import { collectsByClock } from './settings.ts';
 
 /** A node that has just started is still suspected, so even a suspected peer gets this time for an answer. */
-const suspectedPatienceMs = 2000;
+const suspectedTimeoutMs = 2000;
 /** The answer about keys can have large values, which take long on a slow link. */
-const patienceMs = { root: 20_000, ranges: 20_000, keys: 120_000 };
+const timeoutMs = { root: 20_000, ranges: 20_000, keys: 120_000 };
 /** The pauses before a repetition grow up to this, so that copies do not fill a slow link. */
-const longestRepeatMs = 4000;
+const maxRepeatMs = 4000;
 
 export type RoundOrder = Omit<Extract<OperatorCommand, { kind: 'repair' }>, 'kind'>;
 
@@ -34,12 +43,11 @@ interface Job {
   disk?: number;
 }
 
-/** One round of anti-entropy. It pulls from one peer after the other, so that it copies a missing key only once. */
 export class AntiEntropyRound {
   readonly #parts: LeaderlessParts;
   readonly #id: string;
   readonly #jobs: Job[];
-  readonly #complete = new Map<NodeId, Pull>();
+  readonly #completePulls = new Map<NodeId, Pull>();
   #failed: RepairRound['failed'] = [];
   #counts = noRepairCounts;
   #question: Question | null = null;
@@ -50,7 +58,7 @@ export class AntiEntropyRound {
     this.#jobs = from
       .filter((peer) => peer !== parts.core.self)
       .map((peer) => ({ peer, steps: this.#pull(peer) }));
-    this.#jobs.push({ peer: null, steps: this.#finish(collect) });
+    this.#jobs.push({ peer: null, steps: this.#collectTombstones(collect) });
   }
 
   get isRunning(): boolean {
@@ -62,7 +70,7 @@ export class AntiEntropyRound {
   }
 
   get report(): RepairRound {
-    const complete = [...this.#complete.keys()];
+    const complete = [...this.#completePulls.keys()];
     return { id: this.#id, running: this.isRunning, complete, failed: this.#failed, counts: this.#counts };
   }
 
@@ -71,30 +79,37 @@ export class AntiEntropyRound {
     const { core, detector } = this.#parts;
     const question = this.#question;
     if (question === null) return this.#advance(null);
+
     const waitedMs = core.now - question.askedAtMs;
     const { about } = question.message.question;
-    if (waitedMs >= (detector.isSuspected(question.to) ? suspectedPatienceMs : patienceMs[about]))
-      return this.#skip(`${question.to} did not answer ${core.self}`);
-    if (core.now - question.sentAtMs < Math.min(longestRepeatMs, Math.max(repeatMs, waitedMs / 2))) return;
+    const limitMs = detector.isSuspected(question.to) ? suspectedTimeoutMs : timeoutMs[about];
+    if (waitedMs >= limitMs) return this.#skipPeer(`${question.to} did not answer ${core.self}`);
+
+    const pauseMs = Math.min(maxRepeatMs, Math.max(repeatMs, waitedMs / 2));
+    if (core.now - question.sentAtMs < pauseMs) return;
     question.sentAtMs = core.now;
     core.send(question.to, question.message);
   }
 
   onRepaired({ from, disk }: MessageInput, message: MessageOf<'repaired'>): void {
-    const asked = this.#question?.message;
-    if (asked?.id !== message.id) return;
-    if (message.answer === null) return this.#skip('the nodes of the cluster have changed');
-    if ((this.#jobs[0]!.disk ??= disk) !== disk) return this.#skip(`${from} has got another disk`);
+    const request = this.#question?.message;
+    if (request?.id !== message.id) return;
+    if (message.answer === null) return this.#skipPeer('the nodes of the cluster have changed');
+    const job = this.#jobs[0]!;
+    job.disk ??= disk;
+    if (job.disk !== disk) return this.#skipPeer(`${from} has got another disk`);
+
     const kind = message.answer.about === 'keys' ? 'bytesCopied' : 'bytesCompared';
-    this.#count({ exchanges: 1, [kind]: countBytes(asked) + countBytes(message) });
+    this.#count({ exchanges: 1, [kind]: countBytes(request) + countBytes(message) });
     this.#question = null;
     this.#advance(message.answer);
   }
 
   abandon(why: string): void {
-    while (this.isRunning) this.#fail(why);
+    while (this.isRunning) this.#failJob(why);
   }
 
+  /** Runs the jobs until one waits for a response. After many removed tombstones it pauses until the next tick. */
   #advance(answer: RepairAnswer | null): void {
     const { core } = this.#parts;
     if (core.store.local.isFull()) return this.abandon(`the disk of ${core.self} is full`);
@@ -110,7 +125,7 @@ export class AntiEntropyRound {
 
   #ask(to: NodeId, question: MessageOf<'repair'>['question']): void {
     const { core } = this.#parts;
-    if (!core.peers.includes(to)) return this.#fail(`${core.self} does not know ${to}`);
+    if (!core.peers.includes(to)) return this.#failJob(`${core.self} does not know ${to}`);
     const message = {
       class: 'repair',
       id: core.newOperation().id,
@@ -121,12 +136,12 @@ export class AntiEntropyRound {
     core.send(to, message);
   }
 
-  #skip(why: string): void {
-    this.#fail(why);
+  #skipPeer(why: string): void {
+    this.#failJob(why);
     this.#advance(null);
   }
 
-  #fail(why: string): void {
+  #failJob(why: string): void {
     const { peer } = this.#jobs.shift()!;
     this.#question = null;
     if (peer !== null) this.#failed = [...this.#failed, { node: peer, why }];
@@ -140,23 +155,29 @@ export class AntiEntropyRound {
     const before = this.#counts;
     const pull = new Pull(this.#parts, peer);
     yield* pull.run();
-    this.#complete.set(peer, pull);
+    this.#completePulls.set(peer, pull);
     const keys = this.#counts.keysCopied - before.keysCopied;
     const bytes = this.#counts.bytesCopied - before.bytesCopied;
     if (keys > 0) this.#parts.core.trace('repaired', { from: peer, keys, bytes });
   }
 
-  *#finish(collect: boolean): RepairSteps {
+  /**
+   * Removes each tombstone that the `applied` clocks of all replicas cover. The clock of a peer is known only after a
+   * complete pull, so tombstones stay while a replica is down.
+   */
+  *#collectTombstones(collect: boolean): RepairSteps {
     const { core, keys } = this.#parts;
     const mayCollect = collect && collectsByClock(core.settings) && core.ring.layout.change === null;
-    for (const partition of mayCollect && keys.tombstones > 0 ? core.store.versions.usedPartitions() : []) {
+    const partitions = mayCollect && keys.tombstones > 0 ? core.store.versions.usedPartitions() : [];
+    for (const partition of partitions) {
       if (!core.keeps(partition)) continue;
-      const clocks = core.ring.place(partition).keepers.map((home) => {
-        const known = home === core.self ? core.clocks : this.#complete.get(home)?.clocks;
+      const clocks = core.ring.place(partition).keepers.map((replica) => {
+        const known = replica === core.self ? core.clocks : this.#completePulls.get(replica)?.clocks;
         return known?.get(partition)?.applied ?? [];
       });
       yield { tombstonesCollected: collectCovered(this.#parts, partition, clocks) };
     }
+
     const count = this.#counts.tombstonesCollected;
     if (count > 0) core.trace('tombstones-collected', { count, checked: true });
   }

@@ -1,3 +1,7 @@
+/**
+ * Parses the options of a leaderless cluster into settings, and checks that they fit together. With `n=eu:3,us:2` and
+ * `w=each-quorum`, a key has n = 5 replicas, and a write needs w = 4 of them: two in each region.
+ */
 import { parseDuration } from '../../lib/duration.ts';
 import type { NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
@@ -15,6 +19,7 @@ export interface LeaderlessSettings {
   readonly n: number;
   /** Null: regions do not decide where keys are. */
   readonly perRegion: Readonly<Record<string, number>> | null;
+  /** A consistency level: `one`, `quorum`, `all`, `local-quorum`, `each-quorum` or a number. */
   readonly writeLevel: string;
   readonly readLevel: string;
   /** The fewest replicas that fulfil `writeLevel`. */
@@ -30,6 +35,7 @@ export interface LeaderlessSettings {
   readonly hintTtlMs: number;
   /** A number is the age in ms at which tombstones go without a check. */
   readonly tombstones: 'safe' | 'keep' | number;
+  /** The nodes that may make a write: the replicas of its key (`home`), or any node. */
   readonly coordinator: 'home' | 'any';
   readonly bundles: boolean;
   readonly writeTimeoutMs: number;
@@ -48,8 +54,8 @@ export function leaderlessSettings(options: ModeOptions, members: readonly NodeI
     perRegion,
     writeLevel: text('w'),
     readLevel: text('r'),
-    w: countFewest(text('w'), counts),
-    r: countFewest(text('r'), counts),
+    w: countMinReplicas(text('w'), counts),
+    r: countMinReplicas(text('r'), counts),
     versions: text('versions') as VersionRule,
     readRepair: text('read-repair') as ReadRepair,
     antiEntropyMs: parseDuration(text('anti-entropy')),
@@ -64,18 +70,19 @@ export function leaderlessSettings(options: ModeOptions, members: readonly NodeI
   };
 }
 
+/**
+ * Whether tombstones are collected once clocks show that all replicas have them. Under `lww` and `single`, `safe` keeps
+ * them all.
+ */
 export function collectsByClock({ tombstones, versions }: LeaderlessSettings): boolean {
   return tombstones === 'safe' && versionRules[versions].isCollectable;
 }
 
-/** True if each strict read meets a home of each strict write, in whichever regions their clients are. */
+/** True if each strict (not sloppy) read meets a replica of each strict write, in whichever regions their clients are. */
 export function quorumsOverlap({ n, w, r, writeLevel, readLevel }: LeaderlessSettings): boolean {
-  const levels = [writeLevel, readLevel];
-  return (
-    w + r > n ||
-    (levels.includes('each-quorum') &&
-      levels.every((level) => level === 'each-quorum' || level === 'local-quorum'))
-  );
+  if (w + r > n) return true;
+  // A majority in each region overlaps with a majority in any one region.
+  return [writeLevel, readLevel].includes('each-quorum') && isRegional(writeLevel) && isRegional(readLevel);
 }
 
 /**
@@ -105,10 +112,11 @@ function findRegionMistake(
   regions: NodeRegions,
 ): string | null {
   for (const [region, count] of Object.entries(settings.perRegion ?? {})) {
-    const there = members.filter((node) => regions[node] === region).length;
-    if (there === 0) return `No node is in the region ${region} (--n). --regions puts nodes into regions.`;
-    if (there < count)
-      return `A key cannot have ${count} replicas in ${region}, which has ${nodesText(there)} (--nodes).`;
+    const nodesThere = members.filter((node) => regions[node] === region).length;
+    if (nodesThere === 0)
+      return `No node is in the region ${region} (--n). --regions puts nodes into regions.`;
+    if (nodesThere < count)
+      return `A key cannot have ${count} replicas in ${region}, which has ${nodesText(nodesThere)} (--nodes).`;
   }
   const unplaced = [settings.writeLevel, settings.readLevel]
     .map((level) => whyNotRegional(level, settings, members, regions))
@@ -116,7 +124,10 @@ function findRegionMistake(
   return unplaced === undefined ? null : `The level ${unplaced}.`;
 }
 
-/** With one `n` for several regions, a key may have no replica in a region. Null: the level has a meaning here. */
+/**
+ * Why a level such as `local-quorum` cannot be used; null if it can. With one `n` for several regions, a key may have no
+ * replica in a region.
+ */
 export function whyNotRegional(
   level: string,
   { perRegion }: LeaderlessSettings,
@@ -132,7 +143,8 @@ export function whyNotRegional(
   return `${level} needs a cluster with a number of replicas for each region, such as --n ${counts.join()}`;
 }
 
-function countFewest(level: string, counts: readonly number[]): number {
+/** The fewest replicas that fulfil a level. `counts` has the number of replicas in each region, or only their total. */
+function countMinReplicas(level: string, counts: readonly number[]): number {
   if (level === 'local-quorum') return Math.min(...counts.map(majorityOf));
   return level === 'each-quorum' ? sum(counts.map(majorityOf)) : levelOf(level, sum(counts))!;
 }

@@ -1,3 +1,14 @@
+/**
+ * The versions of one key, and how two copies of them are joined (merged), with dotted version vectors. Each version has
+ * a unique *dot*, such as n1:2, and each copy has a clock of all dots that it has seen. Concurrent versions stay as
+ * *siblings*:
+ *
+ *     copy a               copy b               join
+ *     milk (n1:1)          eggs (n1:2)          eggs         b has seen n1:1 and lacks it, so milk was replaced
+ *     milk (n1:1)          ham (n2:1)           milk, ham    neither copy has seen the other's version
+ *
+ * The other rules (`lww`, `vectors`, `single`) can lose writes, and exist for comparison.
+ */
 import { zeroPosition, type Position } from '../log/position.ts';
 import {
   covers,
@@ -32,16 +43,14 @@ export interface KeyVersions {
   readonly clock: VersionVector;
   readonly siblings: readonly Sibling[];
   /**
-   * The floor of the key's partition, if tombstones were collected there. Each version that it covers is among the
-   * siblings, or was replaced. It goes with the versions in messages, but a stored row does not have it.
+   * The *floor* of the key's partition: a clock that stands for the tombstones that were collected there. Each version
+   * that it covers is among the siblings, or was replaced. Messages carry it with the versions, but a stored row does
+   * not.
    */
   readonly floor?: VersionVector;
 }
 
-/**
- * `dotted` keeps all versions that were written without knowledge of each other, `lww` only the newest one. `vectors`
- * and `single` try to keep all, but take some concurrent writes for overwritten.
- */
+/** `dotted` keeps all versions that were written without knowledge of each other, and `lww` only the newest one. */
 export type VersionRule = keyof typeof versionRules;
 
 export const noVersions: KeyVersions = { clock: [], siblings: [] };
@@ -67,6 +76,8 @@ export function withFloor({ clock, siblings }: KeyVersions, floor: VersionVector
 /**
  * Joins the versions that two nodes have of a key. A version stays if both have it, or if the node without it has not
  * seen it yet. With `dotted`, the clock of that node says so. The other rules compare the versions with each other.
+ *
+ * A join has no limit on siblings. If those of several nodes together exceed 64 MiB, no message can carry the key.
  */
 export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule): KeyVersions {
   if (a === noVersions || isOutdatedBy(a, b, rule)) return b;
@@ -99,24 +110,32 @@ export function writeVersion(
 ): KeyVersions {
   const dot = [[version.actor, version.counter]] as const;
   const vector = rule === 'lww' ? dot : joinClocks(context, dot);
-  const kept = rule === 'dotted' ? old.siblings.filter((one) => !covers(context, one)) : old.siblings;
-  let made = version;
-  if (rule === 'vectors') made = { ...version, vector };
-  if (rule === 'single') made = { ...version, read: Math.min(highestCounter(context), version.counter - 1) };
-  const siblings = survivorsOf(rule, [...kept, made]);
+  const remaining =
+    rule === 'dotted' ? old.siblings.filter((sibling) => !covers(context, sibling)) : old.siblings;
+
+  let added = version;
+  if (rule === 'vectors') added = { ...version, vector };
+  if (rule === 'single') added = { ...version, read: Math.min(highestCounter(context), version.counter - 1) };
+
+  const siblings = survivorsOf(rule, [...remaining, added]);
   return withFloor({ clock: joinClocks(old.clock, vector), siblings }, old.floor);
 }
 
 /** For each rule, whether version `a` replaces another version `b`. Each relation is transitive. */
 const replaces: Readonly<Record<Exclude<VersionRule, 'dotted'>, (a: Sibling, b: Sibling) => boolean>> = {
   lww: (a, b) => compareAge(a, b) > 0,
+  // Each version has a plain version vector, so the second of two concurrent writes through one node hides the first.
   // Only contexts that were typed by hand can make two vectors equal.
   vectors: (a, b) => includesClock(a.vector!, b.vector!) && !includesClock(b.vector!, a.vector!),
-  // One number names one version, so all nodes must choose the same one if two writes got the same number.
-  single: (a, b) =>
-    a.counter === b.counter ? (a.read! - b.read! || compareAge(a, b)) > 0 : a.read! >= b.counter,
+  // A version has one number, and replaces all numbers up to the one that its client read. That is right for one
+  // replica, but two nodes can give the same number to different writes. Then all nodes must choose the same one.
+  single: (a, b) => {
+    if (a.counter !== b.counter) return a.read! >= b.counter;
+    return (a.read! - b.read! || compareAge(a, b)) > 0;
+  },
 };
 
+/** The versions that no other one replaces, the oldest first. */
 function survivorsOf(rule: VersionRule, all: readonly Sibling[]): readonly Sibling[] {
   if (all.length <= 1) return all;
   const left = rule === 'dotted' ? all : all.filter((b) => !all.some((a) => replaces[rule](a, b)));
@@ -128,11 +147,11 @@ export function isCollected({ clock, siblings }: KeyVersions, floor: VersionVect
   return siblings.length === 0 && includesClock(floor, clock);
 }
 
-/** True if a node with `own` would store nothing new after a join with `other`. */
-export function containsVersions(own: KeyVersions, other: KeyVersions, rule: VersionRule): boolean {
-  if (sameVersions(own, other)) return true;
-  const joined = joinVersions(own, other, rule);
-  return sameVersions(joined, own) || (own.clock.length === 0 && isCollected(joined, own.floor));
+/** True if a node with `local` would store nothing new after a join with `other`. */
+export function containsVersions(local: KeyVersions, other: KeyVersions, rule: VersionRule): boolean {
+  if (sameVersions(local, other)) return true;
+  const joined = joinVersions(local, other, rule);
+  return sameVersions(joined, local) || (local.clock.length === 0 && isCollected(joined, local.floor));
 }
 
 /** True if both have the same clock and the same versions. */
@@ -163,7 +182,7 @@ export function newestPosition({ siblings }: KeyVersions): Position {
 }
 
 export function hasVersion({ siblings }: KeyVersions, { actor, counter }: Dot): boolean {
-  return siblings.some((one) => one.actor === actor && one.counter === counter);
+  return siblings.some((sibling) => sibling.actor === actor && sibling.counter === counter);
 }
 
 /**

@@ -36,7 +36,10 @@ export interface ProbedDisk {
 
 /** The fields that a snapshot has for each replica. Older recordings lack them. */
 export interface Staleness {
-  /** It has lacked a write for longer than an ordinary lag, or may lack one, because its data differ from another home's. */
+  /**
+   * It has lacked a write for longer than an ordinary lag, or may lack one, because its data differ from another
+   * replica's.
+   */
   readonly isStale?: boolean;
   /** A lower bound of the writes that a stale replica lacks. A write that another one has replaced does not count. */
   readonly missingAtLeast?: number;
@@ -47,7 +50,7 @@ export type StaleNodes = ReadonlyMap<NodeId, number>;
 
 export interface StaleReport {
   readonly stale: StaleNodes;
-  /** The nodes that have just lost a disk with writes that no other home had. */
+  /** The nodes that have just lost a disk with writes that no other replica had. */
   readonly lostWith: readonly NodeId[];
 }
 
@@ -60,15 +63,15 @@ interface Copy {
   staleSinceMs: number | null;
   /** The writes that it lacks at least; null unless it has been stale for longer than an ordinary lag. */
   missing: number | null;
-  /** Another home has got a write, and this copy has not changed since. */
+  /** Another replica has got a write, and this copy has not changed since. */
   hasMissedWrite: boolean;
 }
 
-/** A home of a partition in one round. `answer` is null if the node is silent. */
-interface Home {
+/** A replica of a partition in one round. `reported` is null if the node is silent. */
+interface ReplicaInRound {
   readonly node: NodeId;
   readonly copy: Copy;
-  readonly answer: Contents | null;
+  readonly reported: Contents | null;
   /** It is silent although it runs. */
   readonly isBusy: boolean;
 }
@@ -86,19 +89,19 @@ export class StaleReplicas {
     this.#dropped.clear();
   }
 
-  /** Takes the answers of a round. */
+  /** Takes the responses to a round of probes. */
   compare(
     nodes: readonly ProbedDisk[],
-    homesOf: (partition: PartitionId) => readonly NodeId[],
+    replicasOf: (partition: PartitionId) => readonly NodeId[],
     nowMs: number,
   ): StaleReport {
     const lostWith = this.#dropFormerDisks(nodes);
     const stale = new Map<NodeId, number>();
-    for (const homes of this.#listHomes(nodes, homesOf)) {
+    for (const replicas of this.#listReplicas(nodes, replicasOf)) {
       // Within a round, the nodes are read at different times. Only the round before has certainly come earlier.
-      const earlier = homes.map(({ copy }) => copy.contents);
-      followPartition(homes, nowMs);
-      for (const { node, copy, isBusy } of homes) {
+      const earlier = replicas.map(({ copy }) => copy.contents);
+      markStaleCopies(replicas, nowMs);
+      for (const { node, copy, isBusy } of replicas) {
         // A busy node may have got its writes meanwhile, so it keeps its last verdict.
         if (!isBusy) judgeCopy(copy, earlier, nowMs);
         if (copy.missing !== null) stale.set(node, (stale.get(node) ?? 0) + copy.missing);
@@ -111,11 +114,11 @@ export class StaleReplicas {
     return { stale, lostWith };
   }
 
-  /** For each partition that has had data, the homes that have ever answered. */
-  #listHomes(
+  /** For each partition that has had data, the replicas that have ever answered. */
+  #listReplicas(
     nodes: readonly ProbedDisk[],
-    homesOf: (partition: PartitionId) => readonly NodeId[],
-  ): readonly (readonly Home[])[] {
+    replicasOf: (partition: PartitionId) => readonly NodeId[],
+  ): readonly (readonly ReplicaInRound[])[] {
     const used = new Set<PartitionId>();
     for (const { id: node, disk, partitions } of nodes) {
       if (partitions !== null && !this.#disks.has(disk)) {
@@ -126,33 +129,36 @@ export class StaleReplicas {
       for (const id of this.#disks.get(disk)?.copies.keys() ?? []) used.add(id);
     }
 
-    const homes = new Map([...used].map((partition): [PartitionId, Home[]] => [partition, []]));
+    const replicas = new Map([...used].map((partition): [PartitionId, ReplicaInRound[]] => [partition, []]));
     for (const { id: node, disk, state, partitions } of nodes) {
       const copies = this.#disks.get(disk)?.copies;
       if (copies === undefined) continue;
-      const answers = new Map(partitions?.map((summary) => [summary.id, summary]));
+      const summaries = new Map(partitions?.map((summary) => [summary.id, summary]));
       for (const partition of used) {
-        if (!homesOf(partition).includes(node)) {
+        if (!replicasOf(partition).includes(node)) {
           copies.delete(partition);
           continue;
         }
         if (!copies.has(partition)) copies.set(partition, createCopy(empty));
         const copy = copies.get(partition)!;
-        if (partitions !== null && !answers.has(partition) && copy.contents.live > 0)
+        // A partition with live keys vanishes from a node's list only if its database was dropped.
+        if (partitions !== null && !summaries.has(partition) && copy.contents.live > 0)
           this.#dropped.add(partition);
-        const answer = partitions === null ? null : (answers.get(partition) ?? empty);
-        homes.get(partition)!.push({ node, copy, answer, isBusy: answer === null && state === 'running' });
+        const reported = partitions === null ? null : (summaries.get(partition) ?? empty);
+        replicas
+          .get(partition)!
+          .push({ node, copy, reported, isBusy: reported === null && state === 'running' });
       }
     }
-    for (const partition of this.#dropped) homes.delete(partition);
-    return [...homes.values()];
+    for (const partition of this.#dropped) replicas.delete(partition);
+    return [...replicas.values()];
   }
 
   /** Returns the nodes whose former disk had the only current copy of a partition. */
   #dropFormerDisks(nodes: readonly ProbedDisk[]): readonly NodeId[] {
     const lostWith = new Set<NodeId>();
     for (const [disk, { node, copies }] of this.#disks) {
-      if (nodes.some((one) => one.disk === disk)) continue;
+      if (nodes.some((probed) => probed.disk === disk)) continue;
       this.#disks.delete(disk);
       for (const [partition, gone] of copies) {
         const left = [...this.#disks.values()].flatMap((other) => other.copies.get(partition) ?? []);
@@ -166,12 +172,13 @@ export class StaleReplicas {
   }
 }
 
-/** Takes the answers of a partition's homes, and decides which of their copies are stale. */
-function followPartition(homes: readonly Home[], nowMs: number): void {
-  const { written, unchanged } = enterAnswers(homes);
-  const copies = homes.map(({ copy }) => copy);
+/** Takes the responses of a partition's replicas, and decides which of their copies are stale. */
+function markStaleCopies(replicas: readonly ReplicaInRound[], nowMs: number): void {
+  const { written, unchanged } = updateCopies(replicas);
+  const copies = replicas.map(({ copy }) => copy);
   if (copies.every((copy) => hasSameData(copy, copies[0]!))) return copies.forEach(markCurrent);
 
+  // A copy is stale if it stayed the same while another got a write, or if it has fewer rows than another.
   const current = copies.filter(({ staleSinceMs }) => staleSinceMs === null);
   for (const copy of copies) {
     const hasMissedWrite = unchanged.includes(copy) && written.some((other) => !hasSameData(copy, other));
@@ -182,36 +189,45 @@ function followPartition(homes: readonly Home[], nowMs: number): void {
   }
 
   // The copies can be at rest and differ, while nothing shows which is newer, as after writes on both sides of a cut.
-  const trusted = homes.flatMap(({ copy, answer }) => (answer && copy.staleSinceMs === null ? copy : []));
+  // Then all of them count as stale.
+  const trusted = replicas
+    .filter(({ copy, reported }) => reported !== null && copy.staleSinceMs === null)
+    .map(({ copy }) => copy);
   const isAtRest = trusted.every((copy) => unchanged.includes(copy));
   if (isAtRest && trusted.some((copy) => !hasSameData(copy, trusted[0]!)))
     for (const copy of trusted) copy.staleSinceMs = nowMs;
 }
 
 /** Returns the copies that have got a new write since the last round, and those that have stayed the same. */
-function enterAnswers(homes: readonly Home[]): Readonly<Record<'written' | 'unchanged', Copy[]>> {
-  const before = homes.map(({ copy }) => copy.contents);
-  const currentDigests = homes.flatMap(({ copy }) =>
+function updateCopies(
+  replicas: readonly ReplicaInRound[],
+): Readonly<Record<'written' | 'unchanged', Copy[]>> {
+  const before = replicas.map(({ copy }) => copy.contents);
+  const currentDigests = replicas.flatMap(({ copy }) =>
     copy.staleSinceMs === null ? copy.contents.digest : [],
   );
   const written: Copy[] = [];
   const unchanged: Copy[] = [];
-  for (const { copy, answer } of homes) {
-    if (answer === null || answer.digest === copy.contents.digest) {
+  for (const { copy, reported } of replicas) {
+    if (reported === null || reported.digest === copy.contents.digest) {
       unchanged.push(copy);
       continue;
     }
+
     // A stale copy may only have been repaired, and one with fewer rows has only dropped its tombstones.
-    if (copy.staleSinceMs === null && answer.rows >= copy.contents.rows) written.push(copy);
-    // A write that was on its way in the last round has arrived by now.
-    const keepsUp = copy.missing === null && before.every((other) => countMissingKeys(answer, other) <= 0);
-    if (keepsUp || currentDigests.includes(answer.digest)) copy.staleSinceMs = null;
+    if (copy.staleSinceMs === null && reported.rows >= copy.contents.rows) written.push(copy);
+
+    // A copy is current again if it has reached the digest of a current copy, or if it keeps up: it was not overdue, and
+    // has at least as many keys as each copy had in the last round.
+    const keepsUp = copy.missing === null && before.every((other) => countMissingKeys(reported, other) <= 0);
+    if (keepsUp || currentDigests.includes(reported.digest)) copy.staleSinceMs = null;
     copy.hasMissedWrite = false;
-    copy.contents = answer;
+    copy.contents = reported;
   }
   return { written, unchanged };
 }
 
+/** Sets `missing`, if the copy has been stale for longer than an ordinary lag. */
 function judgeCopy(copy: Copy, others: readonly Contents[], nowMs: number): void {
   const isOverdue = copy.staleSinceMs !== null && nowMs - copy.staleSinceMs >= ordinaryLagMs;
   const keys = others.map((other) => countMissingKeys(copy.contents, other));
@@ -231,9 +247,12 @@ function hasSameData(a: Copy, b: Copy): boolean {
   return a.contents.digest === b.contents.digest;
 }
 
-/** Fewer rows alone can mean that tombstones were collected, and fewer live keys that the other has missed a deletion. */
-function countMissingKeys(own: Contents, other: Contents): number {
-  return Math.min(other.rows - own.rows, other.live - own.live);
+/**
+ * A lower bound of the keys that a copy lacks. It must have both fewer rows and fewer live keys: fewer rows alone can
+ * mean that it has collected tombstones, and fewer live keys alone that the other has missed a deletion.
+ */
+function countMissingKeys(contents: Contents, other: Contents): number {
+  return Math.min(other.rows - contents.rows, other.live - contents.live);
 }
 
 export function viewStaleness(node: NodeId, stale: StaleNodes): Staleness {

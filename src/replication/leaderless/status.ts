@@ -2,15 +2,18 @@ import type { NodeId } from '../node-id.ts';
 import type { RepairCounts } from '../status/repair-counts.ts';
 import type { SharingStatus } from './agreement.ts';
 
-/** The counts begin when the replica starts. `created` is the sum of all others. */
+/**
+ * Counts the hints of a node: the writes that it keeps for replicas that have missed them. The counts begin when the
+ * node starts, and `created` is the sum of all others.
+ */
 export interface HintCounts {
-  /** For each home, the number of keys that wait for it. Homes without hints are left out. */
+  /** For each replica, the number of keys that wait for it. Replicas without hints are left out. */
   readonly held: Readonly<Record<NodeId, number>>;
   /** Includes the hints that the replica found on its disk. */
   readonly created: number;
   readonly delivered: number;
   readonly expired: number;
-  /** Hints for a node that is no longer a home of their key. Hints for the present homes have replaced them. */
+  /** Hints for a node that is no longer a replica of their key. Hints for the present replicas have replaced them. */
   readonly moved: number;
 }
 
@@ -24,6 +27,7 @@ export interface RepairRound {
   readonly counts: RepairCounts;
 }
 
+/** What a built-in leaderless node reports about itself. */
 export interface LeaderlessStatus extends SharingStatus {
   /** The number of versions that the node has made since its replica started. */
   readonly written: number;
@@ -33,11 +37,11 @@ export interface LeaderlessStatus extends SharingStatus {
   readonly discarded: number;
   /** The peers that the node has heard since its replica started. It cannot know yet whether the others live. */
   readonly heard: readonly NodeId[];
-  /** The number of the layout that the replica uses. */
+  /** The number of the layout (the list of the cluster's nodes) that the replica uses. */
   readonly layout: number;
   /** The number of deleted keys that still have a row. */
   readonly tombstones: number;
-  /** The number of partitions whose data the node has yet to drop, because it is no longer their home. */
+  /** The number of partitions that have moved to other nodes, and that this node has yet to drop. */
   readonly leftover: number;
   readonly hints: HintCounts;
   readonly round: RepairRound | null;

@@ -1,3 +1,8 @@
+/**
+ * Turns a client's request into a *task*: checks it, and works out which nodes take part and how many must respond. For
+ * a get of a key that is on n1, n2 and n3, with the level `quorum`, the read quorum is `[{ among: [n1, n2, n3], need: 2
+ * }]`. A quorum is a list of such groups, because `each-quorum` needs a majority in each region.
+ */
 import { parseContext } from '../causality/context.ts';
 import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../requests/levels.ts';
 import { nodeList, type NodeId } from '../node-id.ts';
@@ -25,15 +30,15 @@ interface UnplacedTask {
 
 /** An operation on one key after all checks, so that it can be carried out as its client asked. */
 export interface Task extends UnplacedTask {
-  /** The homes that take part. */
+  /** The natural replicas of the key that take part. A write goes to all of them, whatever its level is. */
   readonly replicas: readonly NodeId[];
-  /** The homes that must have the write before the answer. For a read: those that must have what it shows. */
-  readonly need: Quorum;
-  /** The homes that must answer a read, also the read with which some writes begin. */
-  readonly answers: Quorum;
+  /** The replicas that must have stored a write before the reply. For a read, they must have stored what it returns. */
+  readonly writeQuorum: Quorum;
+  /** The replicas that must respond to a read, including the read with which some writes begin. */
+  readonly readQuorum: Quorum;
   readonly isSloppy: boolean;
-  /** The nodes that may take part in place of homes, the first choice first. */
-  readonly standIns: readonly NodeId[];
+  /** In a sloppy quorum, the nodes that may take part in place of suspected replicas, the first choice first. */
+  readonly fallbacks: readonly NodeId[];
 }
 
 export function taskOf(
@@ -48,18 +53,22 @@ export function taskOf(
     return unsupported('each key has its own replicas, so this operation takes one key at a time');
   }
   const key = keys[0]!.toWellFormed();
+
   if (op.kind === 'put') {
     const plan = planWrite(op, () => null);
     if (!plan.ok) return { type: 'refused', code: plan.code };
   }
+
   const context = request.context === undefined ? null : parseContext(key, request.context);
   if (context?.clusterId !== core.clusterId && request.context !== undefined) {
     return unsupported(
       `\`${request.context}\` is not a context that a read of this key in this cluster returned`,
     );
   }
+
   const mistake = findLevelMistake(core, request, key);
   if (mistake !== null) return { type: 'refused', code: 'bad-quorum', detail: mistake };
+
   const { settings } = core;
   const task = placeTask(core, {
     asker,
@@ -70,7 +79,7 @@ export function taskOf(
     settings,
     untilMs,
   });
-  if (op.kind === 'versions' || task.answers.every(({ among }) => among.length > 0)) return task;
+  if (op.kind === 'versions' || task.readQuorum.every(({ among }) => among.length > 0)) return task;
   const detail = `local-quorum needs a replica of the key in the region of ${core.self}`;
   return { type: 'refused', code: 'bad-quorum', detail };
 }
@@ -78,14 +87,20 @@ export function taskOf(
 /** Finds the nodes of an operation in the present layout. */
 export function placeTask({ ring, self }: LeaderlessCore, task: UnplacedTask): Task {
   const { asker, request, op, key, context, settings, untilMs } = task;
-  const { readers, writeSets, writers, standIns: others } = ring.placeKey(key);
+  const { readers, writeSets, writers, standIns: fallbackOrder } = ring.placeKey(key);
+  // `local-quorum` counts the region of the node that the client asked, even if that node has forwarded the request.
   const region = ring.regionOf(asker.kind === 'node' ? asker.node : self);
-  const quorum = (usual: string, homes: readonly NodeId[]): Quorum =>
-    quorumOf(request.level ?? usual, homes, ring.regionOf, region);
-  const place = (replicas: readonly NodeId[], answers: Quorum, need: Quorum, isSloppy: boolean): Task => {
-    let standIns = isSloppy ? others : [];
-    // A stand-in that makes a write must keep it.
-    if (isWrite(op) && standIns.includes(self)) standIns = [...new Set([self, ...standIns])];
+  const quorum = (defaultLevel: string, nodes: readonly NodeId[]): Quorum =>
+    quorumOf(request.level ?? defaultLevel, nodes, ring.regionOf, region);
+  const place = (
+    replicas: readonly NodeId[],
+    readQuorum: Quorum,
+    writeQuorum: Quorum,
+    isSloppy: boolean,
+  ): Task => {
+    let fallbacks = isSloppy ? fallbackOrder : [];
+    // A fallback node that makes a write must also store it, so this node comes first.
+    if (isWrite(op) && fallbacks.includes(self)) fallbacks = [...new Set([self, ...fallbacks])];
     return {
       asker,
       request,
@@ -95,33 +110,44 @@ export function placeTask({ ring, self }: LeaderlessCore, task: UnplacedTask): T
       settings,
       untilMs,
       replicas,
-      answers,
-      need,
+      readQuorum,
+      writeQuorum,
       isSloppy,
-      standIns,
+      fallbacks,
     };
   };
+
   const { readLevel, writeLevel, n } = settings;
   if (isWrite(op)) {
-    // A level in the request counts for both steps of a write. So `one` works with a single home, and `all` finds all values.
-    const atReaders = quorum(writeLevel, readers);
-    const answers = quorum(readLevel, readers).concat(atReaders);
-    return place(
-      writers,
-      answers,
-      ring.layout.change === null ? atReaders : writeSets.flatMap((homes) => quorum(writeLevel, homes)),
-      settings.sloppy,
-    );
+    // The read before a write needs r replicas, or w if that is more. A level in the request replaces both numbers, so
+    // `one` works with a single replica, and `all` finds all values.
+    const writeAtReaders = quorum(writeLevel, readers);
+    const readQuorum = quorum(readLevel, readers).concat(writeAtReaders);
+    const writeQuorum =
+      ring.layout.change === null ? writeAtReaders : writeSets.flatMap((nodes) => quorum(writeLevel, nodes));
+    return place(writers, readQuorum, writeQuorum, settings.sloppy);
   }
+
+  // Synchronous read repair waits until n - r + 1 replicas have the result, so that each later read of r replicas finds
+  // it. With r = 1, these are all replicas.
   const isSync = settings.readRepair === 'sync';
   if (request.replicas !== undefined) {
+    // A read of named replicas involves only these, and needs all of them unless it has a level.
     const named = [...new Set(request.replicas)];
-    const answers = quorum('all', named);
-    const held = answers.map(({ among, need }) => ({ among, need: Math.min(among.length, n - need + 1) }));
-    return place(named, answers, isSync ? held : [], false);
+    const readQuorum = quorum('all', named);
+    const repairQuorum = readQuorum.map(({ among, need }) => ({
+      among,
+      need: Math.min(among.length, n - need + 1),
+    }));
+    return place(named, readQuorum, isSync ? repairQuorum : [], false);
   }
-  const held = isSync ? writeSets.flatMap((homes) => overlapOf(quorum(readLevel, homes))) : [];
-  return place(writers, quorum(readLevel, readers), held, settings.sloppyReads && op.kind !== 'versions');
+  const repairQuorum = isSync ? writeSets.flatMap((nodes) => overlapOf(quorum(readLevel, nodes))) : [];
+  return place(
+    writers,
+    quorum(readLevel, readers),
+    repairQuorum,
+    settings.sloppyReads && op.kind !== 'versions',
+  );
 }
 
 /** The reason why the level or the replicas of a request are not possible, or null. */
@@ -132,11 +158,13 @@ function findLevelMistake(
 ): string | null {
   if (level === undefined && replicas === undefined) return null;
   if (isWrite(op) && replicas !== undefined) return 'a write goes to all replicas of its key';
-  const homes = ring.placeKey(key).readers;
-  const asked = replicas === undefined ? homes : [...new Set(replicas)];
-  const stranger = asked.find((node) => !homes.includes(node));
+
+  const nodes = ring.placeKey(key).readers;
+  const asked = replicas === undefined ? nodes : [...new Set(replicas)];
+  const stranger = asked.find((node) => !nodes.includes(node));
   if (stranger !== undefined)
-    return `${stranger} has no replica of this key: its replicas are ${nodeList(homes)}`;
+    return `${stranger} has no replica of this key: its replicas are ${nodeList(nodes)}`;
+
   if (op.kind === 'versions' && level !== undefined) return 'this operation asks all replicas of the key';
   const need = levelOf(level ?? 'all', asked.length);
   if (need === null) return `\`${level}\` is not ${levelsText}`;

@@ -1,3 +1,9 @@
+/**
+ * Removes tombstones, the versions that deletions leave. Without its tombstone, a node would take an old copy of the
+ * deleted value for a new write. So the safe way moves the tombstone's clock into the *floor* of its partition, one
+ * clock for all collected keys. If "milk" (n1:1) was deleted by n1:2, the floor becomes n1:2, and a join drops a late
+ * "milk" because the floor covers it.
+ */
 import { includesClock, joinClocks, type VersionVector } from '../causality/version-vector.ts';
 import type { LeaderlessParts } from './parts.ts';
 import { parseVersions } from './siblings.ts';
@@ -6,8 +12,11 @@ import { parseVersions } from './siblings.ts';
 export const removedAtOnce = 2000;
 
 /**
- * Removes the deleted keys that all of `clocks` cover, and returns their number. The floor of the partition takes over
- * their task: it tells an old version from a new one. One of the clocks must be this node's own.
+ * Removes the tombstones that all of `clocks` cover, and returns their number. One of the clocks must be this node's
+ * own.
+ *
+ * A clock stops at a gap in an actor's writes. If no replica ever gets some write of a fallback node or of a lost disk,
+ * the later tombstones of that actor stay for ever. That costs space, but loses nothing.
  */
 export function collectCovered(
   { core, keys }: LeaderlessParts,
@@ -18,18 +27,22 @@ export function collectCovered(
   const covered = core.store.versions
     .tombstones(partition)
     .map(({ key, text }) => ({ key, clock: parseVersions(text).clock }))
-    .filter(({ clock }) => clocks.every((one) => includesClock(one, clock)));
+    .filter(({ clock }) => clocks.every((applied) => includesClock(applied, clock)));
   if (covered.length === 0) return 0;
+
   core.clocks.merge(partition, { applied: [], floor: covered.map(({ clock }) => clock).reduce(joinClocks) });
   for (const { key } of covered) keys.remove(key);
   return covered.length;
 }
 
-/** Removes tombstones by their age, and keeps no floor. A home that has missed a deletion can bring the value back. */
+/**
+ * The unsafe way, for `tombstones=DURATION`: removes tombstones by their age, and keeps no floor. A replica that has
+ * missed a deletion can bring the value back.
+ */
 export class TombstoneExpiry {
   readonly #parts: LeaderlessParts;
   /** The partitions that the present pass has yet to visit. */
-  #left: number[] = [];
+  #unvisited: number[] = [];
 
   constructor(parts: LeaderlessParts) {
     this.#parts = parts;
@@ -40,10 +53,11 @@ export class TombstoneExpiry {
     const { store, wall: now } = core;
     const ageMs = core.settings.tombstones;
     if (typeof ageMs !== 'number' || keys.tombstones === 0 || store.local.isFull()) return;
-    if (this.#left.length === 0) this.#left = [...store.versions.usedPartitions()];
+    if (this.#unvisited.length === 0) this.#unvisited = [...store.versions.usedPartitions()];
+
     const before = keys.tombstones;
-    for (let visited = 0; visited < removedAtOnce && this.#left.length > 0;) {
-      for (const { key, text } of store.versions.tombstones(this.#left.pop()!)) {
+    for (let visited = 0; visited < removedAtOnce && this.#unvisited.length > 0;) {
+      for (const { key, text } of store.versions.tombstones(this.#unvisited.pop()!)) {
         visited += 1;
         if (parseVersions(text).siblings.every(({ wall }) => Math.max(0, now - wall) >= ageMs))
           keys.remove(key);

@@ -1,3 +1,9 @@
+/**
+ * The rules by which replicas tell an overwritten version from a concurrent one: dotted version vectors (`dotted`),
+ * plain version vectors (`vectors`), one version number for each key (`single`), and last write wins (`lww`). If two
+ * clients write a key at the same time, only `dotted` is sure to keep both values.
+ */
+
 interface VersionRuleFacts {
   /** Why the rule can lose an acknowledged write, as a clause; null if it loses none. */
   readonly loses: string | null;

@@ -1,18 +1,12 @@
 /**
- * Coordinates a put or a deletion in leaderless (Dynamo-style) replication. It makes the new version of the key, and
- * passes it to `WriteCopies`, which sends it to the other replicas and answers when a write quorum has it.
- *
- * Each version has a unique *dot* (who made it, and a counter). A write brings a *context*: the version vector of what its
- * client has read. It replaces the versions that the context covers, and concurrent ones stay as *siblings*:
+ * Coordinates a put or a deletion: makes the new version of the key, and passes it to `WriteCopies`, which replicates
+ * it. Each version has a unique *dot* (who made it, and a counter). A write brings a *context*: the version vector of
+ * what its client has read. It replaces the versions that the context covers, and concurrent ones stay as *siblings*:
  *
  *     write at n1   context   new dot   values of the key
  *     put milk      empty     n1:1      milk
  *     put eggs      n1:1      n1:2      eggs
  *     put ham       n1:1      n1:3      eggs, ham (this client has not read eggs)
- *
- * With `versions=lww` (last write wins), only the version with the newest timestamp stays. A deletion writes a tombstone.
- * The *homes* of a key (`task.replicas`) are the nodes that store it. In a sloppy quorum, a *stand-in* takes the place of a
- * home that is suspected to be down, and keeps the write as a hint.
  */
 import { exceedsJsonBytes } from '../../lib/text.ts';
 import { describeQuorum, isRegional, unmetIn } from '../requests/levels.ts';
@@ -43,7 +37,7 @@ import {
   type Sibling,
   type VersionRule,
 } from './siblings.ts';
-import { StandIns } from './fallback-nodes.ts';
+import { FallbackNodes } from './fallback-nodes.ts';
 import type { Task } from './task.ts';
 
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
@@ -69,16 +63,20 @@ export class Writes {
     return this.#made;
   }
 
-  /** Whether this node may coordinate the write. A stand-in may only if it suspects all homes. */
-  canMake({ replicas, standIns, settings }: Task): boolean {
+  /**
+   * Whether this node may coordinate the write. A fallback node, which replaces a suspected replica in a sloppy quorum,
+   * may only if it suspects all replicas. With `coordinator=any`, every node may, and keeps no copy unless it is a
+   * replica.
+   */
+  canMake({ replicas, fallbacks, settings }: Task): boolean {
     const { core, detector } = this.#parts;
     if (core.store.local.isFull()) return false;
     if (replicas.includes(core.self) || settings.coordinator === 'any') return true;
-    return standIns.includes(core.self) && replicas.every((home) => detector.isSuspected(home));
+    return fallbacks.includes(core.self) && replicas.every((replica) => detector.isSuspected(replica));
   }
 
   /**
-   * Whether the key must first be read from its homes. A deletion must know what there is to remove. A blind put (no
+   * Whether the key must first be read from its replicas. A deletion must know what there is to remove. A blind put (no
    * context and no client name, as from a Redis client) is to replace whatever they have. A named client without a context
    * has read nothing, so its put replaces nothing.
    */
@@ -88,21 +86,22 @@ export class Writes {
     return isBlind && settings.versions !== 'lww';
   }
 
-  /** Carries out the write, or refuses it. `read` is what the homes showed, or null if the write needed no read. */
+  /** Carries out the write, or refuses it. `read` is what the replicas showed, or null if the write needed no read. */
   begin(task: Task, read: FirstRead | null): void {
     const { core, keys, hints } = this.#parts;
     const { asker, key, replicas, request, settings } = task;
     if (this.refuseIfHopeless(task)) return;
 
-    // If only stand-ins have answered, the read has missed the values on the homes, and these would survive the deletion.
+    // If only fallback nodes have responded, the read has missed the values on the replicas, which would survive the
+    // deletion.
     const isDeletion = task.op.kind === 'del';
     if (isDeletion && task.context === null && read?.sources.copies === 0)
       return core.refuse(asker, `a deletion must read the key at one of ${nodeList(replicas)}`, replicas);
 
-    // A retry gets the version that its first attempt has made.
+    // A retry gets the version that its first attempt has made, unless a later write has replaced that version here.
     const old = replicas.includes(core.self) ? keys.get(key) : hints.get(key);
     const repeated = old.siblings.find((version) => isMadeBy(version, request.client, request.seq));
-    if (repeated !== undefined) this.#copies.begin(this.#prepareAnswer(task, repeated, old));
+    if (repeated !== undefined) this.#copies.begin(this.#prepareReply(task, repeated, old));
     else if (isDeletion && read !== null && !hasSomethingToDelete(read.seen, task.context, settings.versions))
       this.#finishEmptyDeletion(read);
     else this.#write(task, old, task.context ?? inferContext(read?.seen ?? null, old));
@@ -111,12 +110,15 @@ export class Writes {
   /** Refuses the write, and returns true, if suspected nodes leave no quorum or this node has no place for the key. */
   refuseIfHopeless(task: Task): boolean {
     const { core, detector } = this.#parts;
-    const { asker, replicas, need, settings } = task;
+    const { asker, replicas, writeQuorum, settings } = task;
     const suspects = replicas.filter((node) => detector.isSuspected(node));
-    const standIns = new StandIns(this.#parts, task);
-    standIns.choose(/* hasAnswered */ () => false);
+    const fallbacks = new FallbackNodes(this.#parts, task);
+    fallbacks.choose(/* hasResponded */ () => false);
 
-    const unmet = unmetIn(need, (home) => !suspects.includes(home) || standIns.mayCover(home));
+    const unmet = unmetIn(
+      writeQuorum,
+      (replica) => !suspects.includes(replica) || fallbacks.mayCover(replica),
+    );
     if (unmet.length > 0) {
       const level = task.request.level ?? settings.writeLevel;
       const needed = describeQuorum(unmet) + (isRegional(level) ? ` for ${level}` : '');
@@ -126,7 +128,7 @@ export class Writes {
       return true;
     }
 
-    if (replicas.includes(core.self) || standIns.has(core.self) || settings.coordinator === 'any')
+    if (replicas.includes(core.self) || fallbacks.has(core.self) || settings.coordinator === 'any')
       return false;
     core.refuse(asker, `${core.self} has no replica of the key, and cannot stand in for one`, suspects);
     return true;
@@ -134,12 +136,12 @@ export class Writes {
 
   /**
    * Ends a deletion with nothing to remove: it makes no tombstone, and counts 0 keys. But the versions that it found must
-   * still reach a write quorum. They may be on one home only, as when a client repeats a deletion whose outcome was unknown.
+   * still reach a write quorum. They may be on one replica only, as when a client repeats a deletion whose outcome was unknown.
    */
   #finishEmptyDeletion({ task, seen, sources }: FirstRead): void {
     const { core } = this.#parts;
     const newest = seen.siblings.at(-1);
-    if (newest !== undefined) return this.#copies.begin(this.#prepareAnswer(task, newest, seen, false));
+    if (newest !== undefined) return this.#copies.begin(this.#prepareReply(task, newest, seen, false));
 
     const context = core.formatContext(task.key, knownClock(seen));
     core.answer(task.asker, {
@@ -151,7 +153,10 @@ export class Writes {
     });
   }
 
-  /** Makes the new version from `old`, this node's copy of the key. A home stores it at once. */
+  /**
+   * Makes the new version from `old`, this node's copy of the key. A replica stores it at once. A deletion writes a
+   * tombstone.
+   */
   #write(task: Task, old: KeyVersions, context: VersionVector): void {
     const { core, keys } = this.#parts;
     const { asker, op, key, request } = task;
@@ -163,9 +168,9 @@ export class Writes {
 
     // The new counter exceeds those in the context: one that was typed by hand can name versions that this node has yet
     // to make, and must not cover this one. Under `single`, all nodes share one sequence of version numbers.
-    const isHome = task.replicas.includes(core.self);
+    const isReplica = task.replicas.includes(core.self);
     const known = joinClocks(knownClock(old), context);
-    const { actor, counter } = core.clocks.nextDot(partitionOf(key), isHome, (ownActor) =>
+    const { actor, counter } = core.clocks.nextDot(partitionOf(key), isReplica, (ownActor) =>
       Math.min(rule === 'single' ? highestCounter(known) : counterIn(known, ownActor), maxSkip),
     );
     const version: Sibling = {
@@ -183,11 +188,14 @@ export class Writes {
     const isBlind = rule === 'lww' && task.context === null && request.client === undefined;
     if (rule !== 'dotted' && !isBlind) core.discards.noteReplaced(partitionOf(key), old, context, written);
     this.#made += 1;
-    if (isHome) keys.set(key, written);
-    this.#copies.begin(this.#prepareAnswer(task, version, written), isHome ? [core.self] : []);
+    if (isReplica) keys.set(key, written);
+    this.#copies.begin(this.#prepareReply(task, version, written), isReplica ? [core.self] : []);
   }
 
-  /** Reports an `lww` write that is older than the stored version. Its client gets "ok", so nothing else shows the loss. */
+  /**
+   * Under `lww` (last write wins), only the newest timestamp stays, so the write of a node whose clock is behind can
+   * lose at once. Its client gets "ok", so only this report shows the loss.
+   */
   #reportOverruled(key: string, version: Sibling, winner: Sibling): void {
     const { core } = this.#parts;
     if (winner === version) return;
@@ -206,7 +214,7 @@ export class Writes {
   }
 
   /** `isChange` is false for a deletion that had nothing to remove, and copies the versions that it found. */
-  #prepareAnswer(task: Task, dot: Dot, written: KeyVersions, isChange = true): MadeWrite {
+  #prepareReply(task: Task, dot: Dot, written: KeyVersions, isChange = true): MadeWrite {
     const { result, context } = this.#showKey(task, written, isChange);
     return { task, written, answer: { at: positionOfDot(dot), result, context } };
   }
@@ -214,7 +222,7 @@ export class Writes {
   /**
    * The key after the write, for the client. The client's next write must not replace values that it has never seen. So
    * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden, which
-   * keeps the next write from replacing them.
+   * keeps the next write from replacing them. A session guarantee still asks for them.
    */
   #showKey(task: Task, written: KeyVersions, isChange: boolean): Omit<MadeWrite['answer'], 'at'> {
     const { core } = this.#parts;
@@ -259,13 +267,16 @@ const tieMs = 10;
 /** The step between two tied timestamps. It is shorter than any write, so a busy key stays within `tieMs` of the clock. */
 const tieStepMs = 1 / 1024;
 
-/** The timestamp of an `lww` write: the wall clock. In a tie it is just after the stored version, so that the later write wins. */
+/**
+ * The timestamp of an `lww` write: the wall clock. In a tie it is just after the stored version, so that the later write
+ * wins.
+ */
 function timeAfter({ siblings }: KeyVersions, wall: number): number {
   const newest = siblings.at(-1)?.wall ?? -Infinity;
   return newest >= wall && newest - wall < tieMs ? newest + tieStepMs : wall;
 }
 
-/** True if the write would leave too many versions, or versions that are too large for one message. */
+/** True if the write would leave more than `maxSiblings` versions, or versions that are too large for one message. */
 function hasTooManySiblings(old: KeyVersions, context: VersionVector, value: string | null): boolean {
   const kept = old.siblings.filter((version) => !covers(context, version));
   // The size of the new value is checked already.

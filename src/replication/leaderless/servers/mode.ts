@@ -1,3 +1,8 @@
+/**
+ * The leaderless mode on real database servers, such as CouchDB: its options, its operations and its columns in the
+ * status. It offers less than the built-in nodes do, because the servers replicate by themselves, and each stores every
+ * key.
+ */
 import { scalar } from '../../../lib/shape.ts';
 import { levelOf, isRegional } from '../../requests/levels.ts';
 import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
@@ -12,7 +17,7 @@ import { findOptionsMistake, leaderlessSettings } from '../settings.ts';
 import { QuorumObserver } from './observer.ts';
 import type { QuorumStatus } from './status.ts';
 
-/** The facts in which real engines without a leader differ. */
+/** What an engine adds to the mode. */
 export interface QuorumEngineFacts {
   readonly summary: string;
   /** The options besides `n`, `w`, `r` and `anti-entropy`. */
@@ -85,7 +90,6 @@ function findQuorumMistake(options: ModeOptions, members: readonly NodeId[]): st
   return findOptionsMistake({ ...options, n: String(n) }, members);
 }
 
-/** The mode `leaderless` on a real engine. */
 export function defineQuorumEngineMode(facts: QuorumEngineFacts): ModeDescriptor<QuorumStatus> {
   const { name, accepted, roles, readRoles, replicasOfKey } = leaderless;
   return {

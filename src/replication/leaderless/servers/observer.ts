@@ -1,3 +1,8 @@
+/**
+ * Turns the statuses of leaderless database servers, such as CouchDB, into the report that `replab status` shows. Each
+ * server has a digest for each peer, over the keys that both store. If all pairs match, the summary is "each key is on 3
+ * of 3 nodes (w 2, r 2), and all of them agree".
+ */
 import { describeSiblings } from '../../causality/revisions.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -40,13 +45,12 @@ interface AnsweredServer {
   readonly status: QuorumStatus;
 }
 
-/** Judges database servers without a leader, by the digests that each has for the others. */
 export class QuorumObserver implements Observer<QuorumStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
   #isMoving = false;
-  /** The homes of each partition that any answer has named. A node with an empty disk knows none. */
-  readonly #homes = new Map<PartitionId, readonly NodeId[]>();
+  /** The replicas of each partition that any answer has named. A node with an empty disk knows none. */
+  readonly #replicasByPartition = new Map<PartitionId, readonly NodeId[]>();
   readonly #losses = new LeaderlessLosses();
 
   readonly memory = this.#losses.memory;
@@ -70,7 +74,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
 
   forget(): void {
     this.#fingerprint = '';
-    this.#homes.clear();
+    this.#replicasByPartition.clear();
     this.#losses.forget();
   }
 
@@ -80,29 +84,32 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     const answered = nodes.flatMap(({ id, replicas }) =>
       replicas === null ? [] : [{ id, status: replicas[0]! }],
     );
-    // Two missing digests would count as equal.
+
+    // Nothing can be compared while a server's digests are incomplete: two missing digests would count as equal.
     const unaudited = answered.find(
       ({ id, status }) =>
         !status.isAudited || members.some((peer) => peer !== id && !(peer in status.shared)),
     )?.id;
     const { report, clause, differing } = judgeAgreement({ members, answered, unaudited });
+
     const settings = leaderlessSettings(options, members);
     const { n, w, r } = settings;
-    const damaged = answered.find(({ status }) => status.divergence !== null);
-    const damage = damaged && differAt(damaged.id, damaged.status.divergence!);
-    const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${damage?.difference ?? clause}`;
+    const diverged = answered.find(({ status }) => status.divergence !== null);
+    const divergence = diverged && differAt(diverged.id, diverged.status.divergence!);
+    const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${divergence?.difference ?? clause}`;
+
     const stale = this.#findStale(nodes, w, nowMs);
     const shard = {
       summary,
       findings: [
-        ...listDamage(damage),
+        ...listDivergence(divergence),
         ...findMissedQuorums(answered, settings),
         ...listSuspected(answered),
         ...listStaleFindings(stale),
       ],
       missing: findUnheard(members, answered),
       ...report,
-      ...(damage && { ...damage, contents: 'diverged' as const }),
+      ...(divergence && { ...divergence, contents: 'diverged' as const }),
       writes: Math.max(0, ...answered.map(({ status }) => status.stored)),
       replicas: Object.fromEntries(
         answered.map(({ id, status }) => [
@@ -123,9 +130,12 @@ export class QuorumObserver implements Observer<QuorumStatus> {
       const status = replicas?.[0];
       return { id, disk, state, partitions: status?.isAudited === true ? status.partitions : null };
     });
-    for (const { id, homes } of disks.flatMap(({ partitions }) => partitions ?? []))
-      this.#homes.set(id, homes ?? nodes.map((node) => node.id));
-    return this.#losses.findStale({ disks, w, homesOf: (partition) => this.#homes.get(partition)! }, nowMs);
+    for (const { id, homes: replicas } of disks.flatMap(({ partitions }) => partitions ?? []))
+      this.#replicasByPartition.set(id, replicas ?? nodes.map((node) => node.id));
+    return this.#losses.findStale(
+      { disks, w, replicasOf: (partition) => this.#replicasByPartition.get(partition)! },
+      nowMs,
+    );
   }
 }
 
@@ -145,11 +155,11 @@ function reportServer(status: QuorumStatus, differsFrom: readonly NodeId[] | nul
   };
 }
 
-function listDamage(damage: NodeDifference | undefined): readonly ReportedFinding[] {
-  return damage === undefined ? [] : [divergedFinding(damage.difference)];
+function listDivergence(divergence: NodeDifference | undefined): readonly ReportedFinding[] {
+  return divergence === undefined ? [] : [divergedFinding(divergence.difference)];
 }
 
-/** A server that misses its quorum refuses nothing, so users need to be told what its answers are worth. */
+/** A server that cannot reach a quorum refuses nothing, so users must be told that its responses guarantee less. */
 function findMissedQuorums(
   answered: readonly AnsweredServer[],
   { n, w, r }: LeaderlessSettings,

@@ -10,7 +10,7 @@ export interface QuorumStatus extends SharingStatus {
   readonly divergence: string | null;
   /** The number of keys that have several values on this server. */
   readonly siblings: number;
-  /** The servers place their data themselves, so each partition names the nodes that keep it. Null: all nodes. */
+  /** The servers place their data themselves, so `homes` names the nodes that store each partition. Null: all nodes. */
   readonly partitions: readonly (PartitionSummary & { readonly homes: readonly NodeId[] | null })[];
   /** The number of writes that the server has stored. Only its growth has a meaning. */
   readonly stored: number;

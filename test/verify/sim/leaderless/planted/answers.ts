@@ -36,8 +36,8 @@ export const answers: readonly Planted[] = [
     edits: [
       [
         inMode('copies'),
-        'isMet(task.need, (home)',
-        'isMet(task.need.map((one) => ({ ...one, need: Math.max(1, one.need - 1) })), (home)',
+        'isMet(task.writeQuorum, (replica)',
+        'isMet(task.writeQuorum.map((one) => ({ ...one, need: Math.max(1, one.need - 1) })), (replica)',
       ],
     ],
     caughtBy: [enough],
@@ -47,7 +47,7 @@ export const answers: readonly Planted[] = [
     edits: [
       [
         inMode('copies'),
-        'isMet(task.need, (home) => holders.has(home) || standIns.covers(home))',
+        'isMet(task.writeQuorum, (replica) => holders.has(replica) || fallbacks.covers(replica))',
         'holders.has(core.self)',
       ],
     ],
@@ -58,8 +58,8 @@ export const answers: readonly Planted[] = [
     edits: [
       [
         inMode('copies'),
-        'if (!isMet(task.need, (home) => holders.has(home) || standIns.covers(home)))',
-        'if (write.answer.result.count !== 0 && !isMet(task.need, (home) => holders.has(home) || standIns.covers(home)))',
+        'if (!isMet(task.writeQuorum, (replica) => holders.has(replica) || fallbacks.covers(replica)))',
+        'if (write.answer.result.count !== 0 && !isMet(task.writeQuorum, (replica) => holders.has(replica) || fallbacks.covers(replica)))',
       ],
     ],
     caughtBy: [enough],
@@ -124,13 +124,17 @@ export const answers: readonly Planted[] = [
   {
     bug: 'a read shows the first answer',
     edits: [
-      [inMode('reads'), '    return read.joined;', '    return [...read.held.values()][0] ?? read.joined;'],
+      [
+        inMode('reads'),
+        '    return read.joined;',
+        '    return [...read.responses.values()][0] ?? read.joined;',
+      ],
     ],
     caughtBy: [mustMeet],
   },
   {
     bug: 'synchronous repair waits for r replicas',
-    edits: [[inMode('task'), 'overlapOf(quorum(readLevel, homes))', 'quorum(readLevel, homes)']],
+    edits: [[inMode('task'), 'overlapOf(quorum(readLevel, nodes))', 'quorum(readLevel, nodes)']],
     caughtBy: ['with synchronous repair, every later read meets a replica that has what a read shows'],
   },
   {
@@ -143,8 +147,8 @@ export const answers: readonly Planted[] = [
     edits: [
       [
         inMode('reads'),
-        'versions: versionsAt(held.get(node))',
-        'versions: versionsAt(held.has(node) ? shown : undefined)',
+        'versions: versionsAt(responses.get(node))',
+        'versions: versionsAt(responses.has(node) ? shown : undefined)',
       ],
     ],
     caughtBy: ['what is shown of a replica is on its disk'],

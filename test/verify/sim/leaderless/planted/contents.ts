@@ -9,7 +9,7 @@ const sameDot = 'no two writes have the same dot';
 export const contents: readonly Planted[] = [
   {
     bug: 'a home overwrites what it has with what it receives',
-    edits: [[inMode('keys'), 'discards.join(partition, own, versions, settings)', 'versions']],
+    edits: [[inMode('keys'), 'discards.join(partition, local, versions, settings)', 'versions']],
     caughtBy: [shrinks],
   },
   {
@@ -43,8 +43,8 @@ export const contents: readonly Planted[] = [
         "if (replicas.includes(core.self) || settings.coordinator === 'any') return true;",
         'return true;',
       ],
-      [inMode('writes'), 'standIns.has(core.self) ||', 'true ||'],
-      [inMode('writes'), 'const isHome = task.replicas.includes(core.self);', 'const isHome = true;'],
+      [inMode('writes'), 'fallbacks.has(core.self) ||', 'true ||'],
+      [inMode('writes'), 'const isReplica = task.replicas.includes(core.self);', 'const isReplica = true;'],
     ],
     caughtBy: ['only the homes of a key have it'],
   },
@@ -63,7 +63,7 @@ export const contents: readonly Planted[] = [
   },
   {
     bug: 'a write replaces versions that its client has not seen',
-    edits: [[inMode('siblings'), 'old.siblings.filter((one) => !covers(context, one))', '[]']],
+    edits: [[inMode('siblings'), 'old.siblings.filter((sibling) => !covers(context, sibling))', '[]']],
     caughtBy: [leaves],
   },
   {
@@ -92,8 +92,8 @@ export const contents: readonly Planted[] = [
     edits: [
       [
         inMode('reads'),
-        '    read.held.set(from, versions);\n',
-        '    read.held.set(from, versions);\n    read.first ??= versions;\n',
+        '    read.responses.set(from, versions);\n',
+        '    read.responses.set(from, versions);\n    read.first ??= versions;\n',
       ],
       [
         inMode('reads'),

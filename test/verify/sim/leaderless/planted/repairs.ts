@@ -11,7 +11,7 @@ export const repairBugs: readonly Planted[] = [
         "if (replicas.includes(core.self) || settings.coordinator === 'any') return true;",
         'return true;',
       ],
-      [inMode('writes'), 'standIns.has(core.self) ||', 'true ||'],
+      [inMode('writes'), 'fallbacks.has(core.self) ||', 'true ||'],
     ],
     caughtBy: ['a version leaves a disk only for a write whose client had seen it'],
   },
@@ -26,8 +26,8 @@ export const repairBugs: readonly Planted[] = [
     edits: [
       [
         inMode('copies'),
-        'if (write.standIns.has(from)) write.standIns.noteAnswer(from);\n    else write',
-        'if (write.standIns.has(from)) write.standIns.noteAnswer(from);\n    write',
+        'if (write.fallbacks.has(from)) write.fallbacks.noteResponse(from);\n    else write',
+        'if (write.fallbacks.has(from)) write.fallbacks.noteResponse(from);\n    write',
       ],
     ],
     caughtBy: ['an answer counts and names only homes that have the write'],
@@ -41,7 +41,7 @@ export const repairBugs: readonly Planted[] = [
   },
   {
     bug: 'one node stands in for two homes',
-    edits: [[inMode('fallback-nodes'), '!this.has(one) &&', '']],
+    edits: [[inMode('fallback-nodes'), '!this.has(candidate) &&', '']],
     caughtBy: ['the stand-ins of a write are different nodes with a hint'],
     options: standingIn,
   },
@@ -113,7 +113,7 @@ export const repairBugs: readonly Planted[] = [
   },
   {
     bug: 'a node collects by its own clock alone',
-    edits: [[inMode('round'), 'home === core.self ? core.clocks', 'true ? core.clocks']],
+    edits: [[inMode('round'), 'replica === core.self ? core.clocks', 'true ? core.clocks']],
     caughtBy: ['a tombstone goes only when all homes have had it'],
     options: collecting,
   },
@@ -157,7 +157,7 @@ export const repairBugs: readonly Planted[] = [
     edits: [
       [
         inMode('task'),
-        'writeSets.flatMap((homes) => quorum(writeLevel, homes))',
+        'writeSets.flatMap((nodes) => quorum(writeLevel, nodes))',
         'quorum(writeLevel, writeSets[0]!)',
       ],
     ],
