@@ -1,40 +1,54 @@
+/**
+ * Conflict avoidance (`avoid=home`): each key has a *home region*, the only one that takes its writes. With the setting
+ * `homes=alice:eu`, the home region of "alice/cart" is eu. A key that no prefix matches goes by the hash of its user,
+ * the part before the first slash, so "bob/cart" and "bob/name" have the same home region.
+ */
 import { hash48 } from '../../lib/hash.ts';
 import { splitList } from './list-setting.ts';
 import type { MultiLeaderSettings } from './settings.ts';
 
-/** Stands in place of a region while a home moves. No region takes the writes then. In the setting, the id of
- * the drain follows it. */
+/**
+ * Stands in place of a region while `replab home` moves a prefix to another one. No region takes the writes then. In the
+ * setting, the id of that move follows it.
+ */
 export const movingHome = '-';
 
-/** Regions by the prefix of keys. */
+/** The home region of each key prefix. */
 export type HomeTable = ReadonlyMap<string, string>;
 
 /** Parses `alice:eu,bob:us`, or `none`. Null: the text has another form. */
 export function parseHomes(text: string): HomeTable | null {
-  const items = splitList(text).map((item) => /^(.+):([\w-]+)$/.exec(item));
-  return items.includes(null)
-    ? null
-    : new Map(items.map((item) => [item![1]!, item![2]!.startsWith(movingHome) ? movingHome : item![2]!]));
+  const homes = new Map<string, string>();
+  for (const item of splitList(text)) {
+    const [, prefix, region] = /^(.+):([\w-]+)$/.exec(item) ?? [];
+    if (prefix === undefined || region === undefined) return null;
+    homes.set(prefix, region.startsWith(movingHome) ? movingHome : region);
+  }
+  return homes;
 }
 
-/** M10. The longest prefix decides. Other keys are spread by their user, which is the part before the first slash. */
+/** The home region of a key. The longest matching prefix decides. */
 export function findHome(
   { homes, regions }: Pick<MultiLeaderSettings, 'homes' | 'regions'>,
   key: string,
 ): string {
   const [prefix] = [...homes.keys()]
-    .filter((one) => key.startsWith(one))
+    .filter((listed) => key.startsWith(listed))
     .toSorted((a, b) => b.length - a.length);
   if (prefix !== undefined) return regions.find(homes.get(prefix)!) ?? movingHome;
   return regions.names[hash48(key.split('/')[0]!) % regions.names.length]!;
 }
 
-/** The regions that may have taken writes of keys with this prefix. Without a slash, it can begin the names of many users. */
+/**
+ * The regions that may have taken writes of keys with this prefix. A prefix without a slash, such as "bo", can begin the
+ * names of many users, so it may span all regions.
+ */
 export function listHomesUnder(
   settings: Pick<MultiLeaderSettings, 'homes' | 'regions'>,
   prefix: string,
 ): readonly string[] {
   const home = findHome(settings, prefix);
-  const isOne = prefix.includes('/') || [...settings.homes.keys()].some((one) => prefix.startsWith(one));
-  return isOne ? [home] : settings.regions.names;
+  const hasOneHome =
+    prefix.includes('/') || [...settings.homes.keys()].some((listed) => prefix.startsWith(listed));
+  return hasOneHome ? [home] : settings.regions.names;
 }

@@ -6,18 +6,19 @@ import type { NodeId } from '../node-id.ts';
 import { formatDistance } from '../status/distance.ts';
 import { ordinaryLagMs, type ReportedFinding } from '../status/observer.ts';
 
-/** A position in the writes of each origin. */
+/** For each origin (a node that takes writes), a position in its writes. */
 type Positions = Readonly<Record<string, number>>;
 
 interface Progress {
   readonly have: Positions;
+  /** How much the node lacks, in `unit`; null if that is not known. */
   readonly behind: number | null;
 }
 
 export class LaggingNodes {
   readonly #unit: string;
   /** The furthest positions in earlier rounds, the oldest first. Only one of them is older than an ordinary lag. */
-  #samples: { readonly atMs: number; readonly ends: Positions }[] = [];
+  #samples: { readonly atMs: number; readonly furthest: Positions }[] = [];
 
   constructor(unit: string) {
     this.#unit = unit;
@@ -25,19 +26,22 @@ export class LaggingNodes {
 
   /** `replicas` has the nodes that answered in this round. */
   listFindings(replicas: Readonly<Record<NodeId, Progress>>, nowMs: number): readonly ReportedFinding[] {
-    const ends: Record<string, number> = {};
+    const furthest: Record<string, number> = {};
     for (const { have } of Object.values(replicas))
       for (const [origin, position] of Object.entries(have))
-        ends[origin] = Math.max(ends[origin] ?? 0, position);
+        furthest[origin] = Math.max(furthest[origin] ?? 0, position);
 
-    const old = this.#samples.findLastIndex(({ atMs }) => nowMs - atMs >= ordinaryLagMs);
-    const due = Object.entries(this.#samples[old]?.ends ?? {});
-    this.#samples = [...this.#samples.slice(Math.max(0, old)), { atMs: nowMs, ends }];
+    // The newest sample that is older than an ordinary lag says what every node should have by now.
+    const oldAt = this.#samples.findLastIndex(({ atMs }) => nowMs - atMs >= ordinaryLagMs);
+    const duePositions = Object.entries(this.#samples[oldAt]?.furthest ?? {});
+    this.#samples = [...this.#samples.slice(Math.max(0, oldAt)), { atMs: nowMs, furthest }];
 
     const findings: ReportedFinding[] = [];
     for (const [node, { have, behind }] of Object.entries(replicas)) {
       // A change that no node has any more is lost, and not late.
-      const isLagging = due.some(([origin, end]) => (have[origin] ?? 0) < Math.min(end, ends[origin] ?? 0));
+      const isLagging = duePositions.some(
+        ([origin, duePosition]) => (have[origin] ?? 0) < Math.min(duePosition, furthest[origin] ?? 0),
+      );
       if (!isLagging || !behind) continue;
       const text = `is ${formatDistance(behind, this.#unit)} behind`;
       findings.push({ level: 'caution', node, text, topic: 'behind', next: null });

@@ -1,3 +1,13 @@
+/**
+ * Describes the messages of multi-leader replication for diagrams, in two steps. While the cluster runs, `takeNote`
+ * reduces a message to a compact array for the recording. Later, `explainNote` turns that note into a label:
+ *
+ *     message                       note                                          label
+ *     changes (between leaders)     [number of changes, ChangeNote[]]             the write, or "3 changes"
+ *     append (within a region)      [number of entries, ChangeNote[], epoch]      the write, or "3 entries"
+ *     have                          the sender's version vector                   "has 1@n1/7"
+ *     prepare, prepared             [the key or the verdict, id]                  the key or the verdict
+ */
 import { count } from '../../lib/text.ts';
 import type { MessageClass } from '../messages/message-class.ts';
 import {
@@ -32,9 +42,9 @@ export const multiLeaderNotes: MessageNotes = { take: takeNote, explain: explain
 function takeNote(message: Message, from: NodeId): MessageNote {
   const { entries } = message;
   if (entries !== undefined) {
-    const among = entries.reduce((sum, entry) => sum + Math.max(1, changesIn(entry).length), 0);
+    const writesInMessage = entries.reduce((sum, entry) => sum + Math.max(1, changesIn(entry).length), 0);
     const changes = entries.flatMap((entry) =>
-      changesIn(entry).map((change) => noteChange(change, entry.at.index, among)),
+      changesIn(entry).map((change) => noteChange(change, entry.at.index, writesInMessage)),
     );
     return [entries.length, changes, entries.at(-1)?.at.epoch.number ?? 0];
   }
@@ -43,7 +53,7 @@ function takeNote(message: Message, from: NodeId): MessageNote {
     case 'changes':
       return [
         message.changes.length,
-        message.changes.map((one) => noteChange(one, 0, message.changes.length)),
+        message.changes.map((change) => noteChange(change, 0, message.changes.length)),
       ];
     case 'have':
       return message.have;
@@ -76,9 +86,10 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
   return messageClass === 'prepare' ? { text, id, serves: { key: text, isForward: false } } : { text, id };
 }
 
-function noteChange({ key, version }: Change, index: number, among: number): ChangeNote {
+/** A message with many writes is labelled only with their number, so its notes need no keys and values. */
+function noteChange({ key, version }: Change, index: number, writesInMessage: number): ChangeNote {
   const { actor, counter, value, type } = version;
-  if (among > fewWrites) return [actor, counter, index];
+  if (writesInMessage > fewWrites) return [actor, counter, index];
   // The value of a counter or a collection has an inner form that no client has written.
   if (type !== undefined) return [actor, counter, index, key];
   return [actor, counter, index, key, value];

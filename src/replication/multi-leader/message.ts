@@ -1,14 +1,20 @@
+/**
+ * The messages between the leaders of different regions. A leader regularly reports the changes that it has (`have`),
+ * and adds a request for a stream (its `wish`). The other leader then sends the missing changes in numbered batches
+ * (`changes`), or all its keys (`state`) if its log no longer has those changes.
+ */
 import type { ActorId } from '../causality/actor.ts';
 import type { Message } from '../protocol.ts';
 import type { Pair } from '../store/read-answer.ts';
 import type { VersionVector } from '../causality/version-vector.ts';
 import type { Change } from './data/change.ts';
 
-/** M2. Each leader sends it regularly to the nodes of all other regions, and after it has applied changes. */
+/** Each leader sends it regularly to the nodes of all other regions, and after it has applied changes. */
 export interface Have {
   readonly class: 'have';
+  /** The sender as an origin of changes: its disk and its epoch. */
   readonly actor: ActorId;
-  /** Changes when the sender loses its memory. */
+  /** The sender's incarnation. It changes when the sender loses its memory, which ends all its streams. */
   readonly life: string;
   /** By the sender's monotonic clock, so that an overtaken message can be ignored. */
   readonly sentAt: number;
@@ -17,12 +23,13 @@ export interface Have {
   readonly wish: StreamWish | null;
 }
 
+/** A receiver's request for a stream of changes. */
 export interface StreamWish {
   /** A new id asks for all changes after `have` again. */
   readonly stream: string;
   /** The incarnation of the leader that is asked. */
   readonly life: string;
-  /** Origins whose changes are wanted, although the topology brings them another way. */
+  /** Origins whose changes the sender is to forward, although the topology brings them another way. */
   readonly origins: readonly ActorId[];
   /** The state that is arriving, and the number of its parts that have arrived. */
   readonly state: { readonly id: string; readonly parts: number } | null;
@@ -38,7 +45,10 @@ export interface StreamSequence {
 
 export interface ChangeBatch {
   readonly class: 'changes';
-  /** Null for changes that loop, and for those that a follower has salvaged. */
+  /**
+   * The batch's position in its stream. Null outside a stream: for changes that circle with `loop-guard=off`, and for
+   * those that a former leader resends after a failover.
+   */
   readonly place: StreamSequence | null;
   readonly changes: readonly Change[];
 }
@@ -49,7 +59,7 @@ export interface StreamProbe {
   readonly place: StreamSequence;
 }
 
-/** M12: a part of all keys of the sender, as they were at `have`. */
+/** A part of all keys of the sender, as they were at `have`. */
 export interface StatePart {
   readonly class: 'state';
   readonly place: StreamSequence;
@@ -61,7 +71,7 @@ export interface StatePart {
   readonly rows: readonly Pair[];
 }
 
-/** M9: asks whether a write that has seen `have` would conflict. */
+/** With `detection=sync`: asks whether a write of `keys` that has seen `have` would conflict. */
 export interface Prepare {
   readonly class: 'prepare';
   readonly id: string;

@@ -1,3 +1,7 @@
+/**
+ * Parses the options of a multi-leader cluster into settings, and checks that they fit together. With the regions eu and
+ * us, `topology=all-to-all` becomes the edges eu → us and us → eu.
+ */
 import { parseDuration } from '../../lib/duration.ts';
 import { firstLayout, type Layout, type NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
@@ -14,16 +18,21 @@ export interface MultiLeaderSettings extends ConflictRules {
   readonly regions: RegionMap;
   readonly topology: string;
   readonly edges: readonly TopologyEdge[];
+  /** The regions that exchange nothing with the others. */
   readonly offline: readonly string[];
+  /** A leader asks the other leaders for conflicts before it makes a write. */
   readonly detectsAtWrite: boolean;
+  /** Only a key's home region takes its writes. */
   readonly usesHomes: boolean;
   readonly homes: HomeTable;
   readonly isCausal: boolean;
   readonly guardsLoops: boolean;
   /** Null: leaders do not route around a broken link. */
   readonly forwardAfterMs: number | null;
+  /** A leader's hybrid clock does not follow timestamps that are further ahead. */
   readonly maxSkewMs: number;
   readonly writeTimeoutMs: number;
+  /** The silence after which a leader suspects another one to be down. */
   readonly suspectMs: number;
 }
 
@@ -65,7 +74,7 @@ export function handlerPathIn({ conflict = '' }: ModeOptions): string | null {
   return conflict.startsWith(handlerPrefix) ? conflict.slice(handlerPrefix.length) : null;
 }
 
-/** Names of regions are checked only if `regions` is given. */
+/** Why the options do not fit together; null if they do. Names of regions are checked only if `regions` is given. */
 export function findSettingsMistake(
   options: ModeOptions,
   nodes: readonly NodeId[],
@@ -77,19 +86,24 @@ export function findSettingsMistake(
   if (settings.isEager && rowOfPolicy(settings.policy).order === undefined)
     return 'eager: on needs a policy that picks a winner, such as conflict=priority';
   if (regions === undefined) return null;
-  const taken = settings.regions.names.find((name) => name === 'none' || Object.hasOwn(topologyKinds, name));
-  if (taken !== undefined)
-    return `${taken} is the value of a setting in this mode, so a region cannot have this name`;
+
+  const reserved = settings.regions.names.find(
+    (name) => name === 'none' || Object.hasOwn(topologyKinds, name),
+  );
+  if (reserved !== undefined)
+    return `${reserved} is the value of a setting in this mode, so a region cannot have this name`;
+
   const named = {
     topology: listNamedRegions(settings.topology)!,
     offline: splitList(options['offline'] ?? 'none'),
     homes: [...settings.homes.values()].filter((word) => word !== movingHome),
   };
   for (const [option, words] of Object.entries(named)) {
-    const stranger = words.find((word) => settings.regions.find(word) === null);
-    if (stranger !== undefined)
-      return `${option}: ${JSON.stringify(stranger)} is no node and no region with nodes; use one of ${settings.regions.names.join(', ')}`;
+    const unknown = words.find((word) => settings.regions.find(word) === null);
+    if (unknown !== undefined)
+      return `${option}: ${JSON.stringify(unknown)} is no node and no region with nodes; use one of ${settings.regions.names.join(', ')}`;
   }
+
   const loop = settings.topology.split(',').find((edge) => {
     const [from = null, to] = edge.split(':').map((word) => settings.regions.find(word));
     return from !== null && from === to;

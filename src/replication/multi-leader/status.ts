@@ -19,7 +19,7 @@ export const noTraffic = {
 
 export type ChangeTraffic = Readonly<typeof noTraffic>;
 
-/** Writes from the newest conflicts of a region, by their dots: `1@n2/7`. */
+/** Writes from the newest conflicts of a region, each named by its origin and counter: `1@n2/7`. */
 export interface ConflictLosers {
   /** Reads do not show their values. */
   readonly lost: readonly string[];
@@ -27,7 +27,11 @@ export interface ConflictLosers {
   readonly revived: readonly string[];
 }
 
-/** The fields of `SingleLeaderStatus` describe the log of the node's region. */
+/**
+ * What a built-in multi-leader node reports about itself. The fields of `SingleLeaderStatus` describe the log of its
+ * region. A *change* is a write as leaders exchange it, and its *causes* are the changes that its leader had applied
+ * before.
+ */
 export interface MultiLeaderStatus extends SingleLeaderStatus {
   readonly totals: RegionTotals;
   /** The number of the configuration in force. */
@@ -38,9 +42,9 @@ export interface MultiLeaderStatus extends SingleLeaderStatus {
   readonly linked: readonly NodeId[];
   /** The changes that wait for their causes. */
   readonly held: number;
-  /** Changes that were cut off this disk's log, and that the region will get back. */
+  /** The changes that a failover has cut off this disk's log, and that this node will resend to the new leader. */
   readonly salvaging: number;
-  /** Such changes whose causes the region lacks. */
+  /** The cut changes that cannot be resent, because the region lacks their causes. */
   readonly stranded: number;
   /** Covers the cut changes that the region lacks, and their causes, which the log may have trimmed. */
   readonly cut: VersionVector;

@@ -1,3 +1,8 @@
+/**
+ * The replication topology: which region's leader sends changes to which. With the regions eu, us and asia, `circular`
+ * has the edges eu → us, us → asia and asia → eu, and `star:us` has edges in both directions between us and each other
+ * region. A user can also list the edges, as in `eu:us,us:eu`.
+ */
 import { nodeOfActor, type ActorId } from '../causality/actor.ts';
 import type { Layout, NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
@@ -40,7 +45,10 @@ export interface TopologyEdge {
 
 interface TopologyKind {
   readonly summary: string;
-  /** The argument is the regions in their order, and the hub, which is the first region unless the user names one. */
+  /**
+   * Whether the topology has this edge. `names` has the regions in their order, and `hub` is the first unless the user
+   * names one.
+   */
   connects(edge: TopologyEdge, all: { readonly names: readonly string[]; readonly hub: string }): boolean;
   readonly hasHub?: true;
 }
@@ -60,9 +68,11 @@ export const topologyKinds: Readonly<Record<string, TopologyKind>> = {
 
 /** The words in a topology that must name regions; null if the text is no topology. */
 export function listNamedRegions(text: string): readonly string[] | null {
-  const [kind = '', ...hub] = text.split(':');
-  if (Object.hasOwn(topologyKinds, kind))
-    return hub.length <= (topologyKinds[kind]!.hasHub ? 1 : 0) ? hub : null;
+  const [kind = '', ...hubs] = text.split(':');
+  if (Object.hasOwn(topologyKinds, kind)) {
+    const maxHubs = topologyKinds[kind]!.hasHub ? 1 : 0;
+    return hubs.length <= maxHubs ? hubs : null;
+  }
   return text.split(',').every((edge) => /^[\w-]+:[\w-]+$/.test(edge)) ? text.split(/[,:]/) : null;
 }
 
@@ -72,6 +82,7 @@ export function listEdges(text: string, regions: RegionMap): readonly TopologyEd
   const [kind = '', hub = names[0]!] = text.split(':');
   if (Object.hasOwn(topologyKinds, kind))
     return pairs.filter((edge) => topologyKinds[kind]!.connects(edge, { names, hub: regions.find(hub)! }));
+
   const given = text.split(',').map((edge) => edge.split(':').map((word) => regions.find(word)));
   return pairs.filter(({ from, to }) => given.some(([a, b]) => a === from && b === to));
 }

@@ -1,3 +1,11 @@
+/**
+ * Finds conflicts, and records them. Two writes of a key conflict if neither writer had seen the other. If n1 has "Oslo"
+ * and receives "Lima", whose context (what its writer had seen) does not cover "Oslo", then "Oslo" is a *rival* of
+ * "Lima". The record names both versions, the values that reads show afterwards, and the loser.
+ *
+ * Each region records the conflicts that it sees, and `replab conflicts` joins these lists. Two versions that never meet
+ * on any leader are not recorded.
+ */
 import { covers, formatDot, sameDot } from '../../causality/version-vector.ts';
 import { compareStamps, contextOfChange, isCollectionType, type Change, type KeyVersion } from './change.ts';
 import { rowOfPolicy, type ConflictRules } from './policies.ts';
@@ -23,9 +31,9 @@ export interface ConflictRecord {
 
 /** Each region keeps the records of its newest conflicts. */
 export const keptConflicts = 1000;
-const keptChars = 500;
+const maxValueChars = 500;
 
-/** Concurrent edits of one type merge without loss, unless the row of the type says otherwise. */
+/** Concurrent edits of one type merge without loss, except those of one field in a type such as a map. */
 function canConflict(a: KeyVersion, b: KeyVersion): boolean {
   return (
     a.type === undefined ||
@@ -34,32 +42,46 @@ function canConflict(a: KeyVersion, b: KeyVersion): boolean {
   );
 }
 
-/** M5: the versions with which a change conflicts. `before` and `after`: its key without and with the change. */
+/** The versions with which a change conflicts. `before` and `after`: its key without and with the change. */
 export function findRivals(before: StoredKey, after: StoredKey, change: Change): readonly KeyVersion[] {
   const { version } = change;
+  // Without causal delivery, the change that replaces this version can have arrived first.
   if (before.early?.some(({ context }) => covers(context, version)) === true) return [];
+
   const context = contextOfChange(change);
   const rivals = before.versions.filter(
-    (one) => !covers(context, one) && !sameDot(one, version) && canConflict(one, version),
+    (other) => !covers(context, other) && !sameDot(other, version) && canConflict(other, version),
   );
+
   // By the wall clock, a write can also lose against one that it has seen.
   const { winner = version } = after;
-  const isOverruled = version.type === undefined && ![version, ...rivals].some((one) => sameDot(one, winner));
+  const isOverruled =
+    version.type === undefined && ![version, ...rivals].some((other) => sameDot(other, winner));
   return isOverruled ? [...rivals, winner] : rivals;
 }
 
-/** M12: the versions that conflict when two states are merged. A deletion takes part only if it is a stored winner. */
-export function findMergeRivals(own: KeyAtReplica, other: KeyAtReplica): readonly KeyVersion[] {
-  const listNew = ({ stored }: KeyAtReplica, to: KeyAtReplica): readonly KeyVersion[] => {
-    const { versions, winner } = stored;
-    return (winner === undefined || hasVersion(stored, winner) ? versions : [...versions, winner]).filter(
-      (one) => isNewTo(to, one),
-    );
-  };
-  const [ours, theirs] = [listNew(own, other), listNew(other, own)];
-  const clashes = (one: KeyVersion, rivals: readonly KeyVersion[]): boolean =>
-    rivals.some((rival) => canConflict(one, rival) && (one.value ?? rival.value) !== null);
-  return [...ours.filter((one) => clashes(one, theirs)), ...theirs.filter((one) => clashes(one, ours))];
+/**
+ * The versions that conflict when two leaders merge their whole states. A deletion takes part only if it is a stored
+ * winner.
+ */
+export function findMergeRivals(local: KeyAtReplica, remote: KeyAtReplica): readonly KeyVersion[] {
+  const ours = listUnseenBy(remote, local.stored);
+  const theirs = listUnseenBy(local, remote.stored);
+  return [
+    ...ours.filter((version) => clashes(version, theirs)),
+    ...theirs.filter((version) => clashes(version, ours)),
+  ];
+}
+
+function listUnseenBy(replica: KeyAtReplica, stored: StoredKey): readonly KeyVersion[] {
+  const { versions, winner } = stored;
+  const candidates = winner === undefined || hasVersion(stored, winner) ? versions : [...versions, winner];
+  return candidates.filter((version) => isNewTo(replica, version));
+}
+
+/** Two deletions do not clash. */
+function clashes(version: KeyVersion, rivals: readonly KeyVersion[]): boolean {
+  return rivals.some((rival) => canConflict(version, rival) && (version.value ?? rival.value) !== null);
 }
 
 export function recordConflict(
@@ -70,22 +92,25 @@ export function recordConflict(
 ): ConflictRecord {
   const { values, sources } = viewKey(stored, rules);
   const { error } = stored.computed ?? {};
-  const losers = versions.filter((one) => !hasVersion({ versions: sources }, one));
+  const losers = versions.filter((version) => !hasVersion({ versions: sources }, version));
   const equals = losers.filter(({ type, field, value }) => {
     if (type === undefined) return value === null ? values.length === 0 : values.includes(value);
-    return sources.some((one) => one.type === type && one.field === field && one.value === value);
+    return sources.some((source) => source.type === type && source.field === field && source.value === value);
   });
   return {
     key,
-    versions: versions
-      .toSorted(compareStamps)
-      .map((one) => ({ ...one, value: one.type === 'text' ? '' : one.value && shorten(one.value) })),
+    versions: versions.toSorted(compareStamps).map(shortenVersion),
     shown: values.map(shorten),
     losers: losers.map(formatDot),
     ...(equals.length > 0 && { equals: equals.map(formatDot) }),
     resolution: describeResolution(versions, stored, rules),
     ...(error !== undefined && { error }),
   };
+}
+
+/** The value of a text version is a binary document, which is of no use to a reader. */
+function shortenVersion(version: KeyVersion): KeyVersion {
+  return { ...version, value: version.type === 'text' ? '' : version.value && shorten(version.value) };
 }
 
 function describeResolution(
@@ -96,6 +121,7 @@ function describeResolution(
   const { summary, showsAll } = rowOfPolicy(policy);
   const collection = collectionsOf(stored).at(-1);
   const puts = versions.filter(({ type }) => type === undefined);
+
   if (stored.winner !== undefined && puts.length === versions.length) return summary;
   if (versions.some(({ value }) => value === null)) return 'a write survives a concurrent deletion';
   if (collection !== undefined) {
@@ -111,5 +137,5 @@ function describeResolution(
 }
 
 export function shorten(value: string): string {
-  return value.length > keptChars ? `${value.slice(0, keptChars).toWellFormed()}…` : value;
+  return value.length > maxValueChars ? `${value.slice(0, maxValueChars).toWellFormed()}…` : value;
 }

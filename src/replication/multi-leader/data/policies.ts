@@ -1,15 +1,21 @@
+/**
+ * The policies that resolve a conflict between concurrent writes. If a key has the versions "Oslo" and "Lima", then
+ * `lww-hlc` shows the later one, `merge` shows "Lima/Oslo", and `record` shows both. A policy only decides what reads
+ * show, and never makes a write, so replicas with the same versions agree.
+ */
 import { compareText } from '../../../lib/text.ts';
 import type { ActorId } from '../../causality/actor.ts';
 import { compareDots, type KeyVersion } from './change.ts';
 
 export interface ConflictRules {
   readonly policy: PolicyName;
+  /** A leader picks and stores the winner as each change arrives, so replicas can diverge. */
   readonly isEager: boolean;
   /** The rank of the actor's region in the order of regions. */
   rankOf(actor: ActorId): number;
 }
 
-/** M6. The promises of `check` follow from its row. */
+/** `replab check` derives the guarantees of a cluster from these fields. */
 interface ConflictPolicy {
   /** How it resolves a conflict, as a clause. */
   readonly summary: string;
@@ -30,14 +36,13 @@ interface ConflictPolicy {
 
 type Method = 'order' | 'combine' | 'usesHandler' | 'showsAll';
 
-/** A policy resolves conflicts by exactly one method. */
-type PolicyRow = {
-  [Own in Method]: ConflictPolicy &
-    Required<Pick<ConflictPolicy, Own>> &
-    Partial<Record<Exclude<Method, Own>, never>>;
+/** Makes the compiler check that a policy has exactly one of the four methods. */
+type PolicyWithOneMethod = {
+  [Chosen in Method]: ConflictPolicy &
+    Required<Pick<ConflictPolicy, Chosen>> &
+    Partial<Record<Exclude<Method, Chosen>, never>>;
 }[Method];
 
-/** One row for each policy. */
 export const conflictPolicies = {
   'lww-hlc': {
     summary: 'the last write by the hybrid clock wins',
@@ -61,7 +66,7 @@ export const conflictPolicies = {
   },
   record: { summary: 'reads show all values, until a write replaces them', showsAll: true },
   custom: { summary: 'the handler decides', usesHandler: true },
-} as const satisfies Record<string, PolicyRow>;
+} as const satisfies Record<string, PolicyWithOneMethod>;
 
 export type PolicyName = keyof typeof conflictPolicies;
 
@@ -69,10 +74,10 @@ export function rowOfPolicy(name: PolicyName): ConflictPolicy {
   return conflictPolicies[name];
 }
 
-/** For policies with an order. */
+/** The last version in the policy's `order`, which the policy must have. */
 export function pickWinner(versions: readonly KeyVersion[], rules: ConflictRules): KeyVersion {
   const order = rowOfPolicy(rules.policy).order!;
-  return versions.reduce((best, one) =>
-    (order(one, best, rules) || compareDots(one, best)) > 0 ? one : best,
+  return versions.reduce((best, version) =>
+    (order(version, best, rules) || compareDots(version, best)) > 0 ? version : best,
   );
 }

@@ -1,12 +1,15 @@
+/**
+ * Lets a put or a deletion overwrite a replicated counter. A counter has one running sum for each origin (the leader
+ * that increments it), and that sum is never restarted. So a put carries the sums that it has seen, as *resets*, and
+ * reads subtract them. If eu's sum is 5, a put writes 10, and eu then adds 2, the sum is 7, and reads show 10 + 7 - 5 =
+ * 12.
+ */
 import type { ActorId } from '../../causality/actor.ts';
 import { covers, type Dot, type VersionVector } from '../../causality/version-vector.ts';
 import { compareDots } from './change.ts';
 import type { StoredKey } from './stored-key.ts';
 
-/**
- * M7: the sum of an origin's increments up to a dot, which a put or a deletion has replaced. The next sum of that origin
- * includes them again, so reads subtract this one.
- */
+/** The sum of an origin's increments up to one of its changes (the dot). */
 export interface CounterReset extends Dot {
   readonly sum: string;
 }
@@ -17,7 +20,9 @@ export function joinResets(
   b: readonly CounterReset[] = [],
 ): readonly CounterReset[] | undefined {
   if (a.length + b.length === 0) return undefined;
-  return [...new Map([...a, ...b].toSorted(compareDots).map((one) => [one.actor, one])).values()];
+  const newest = new Map<ActorId, CounterReset>();
+  for (const reset of [...a, ...b].toSorted(compareDots)) newest.set(reset.actor, reset);
+  return [...newest.values()];
 }
 
 /** The resets for a write that replaces the versions which `context` covers. */
@@ -25,7 +30,7 @@ export function listResets(
   { resets, versions }: StoredKey,
   context: VersionVector,
 ): readonly CounterReset[] | undefined {
-  const sums = versions.filter((one) => one.type === 'counter' && covers(context, one));
+  const sums = versions.filter((version) => version.type === 'counter' && covers(context, version));
   return joinResets(
     resets,
     sums.map(({ actor, counter, value }) => ({ actor, counter, sum: value! })),

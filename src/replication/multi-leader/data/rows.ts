@@ -1,3 +1,8 @@
+/**
+ * How a region stores its data: all are rows of the store's one key-value table, so followers get them through the log,
+ * like the keys of a single leader. The prefix of a row's name says what it is. A put of "cart" changes the row
+ * `k/cart`, which has the key's versions as JSON, and the row `t/`, which has the totals of the region.
+ */
 import type { Hash48 } from '../../../lib/hash.ts';
 import type { Entry } from '../../log/entry.ts';
 import { epochAt } from '../../log/position.ts';
@@ -8,10 +13,6 @@ import type { Log, State, Store } from '../../store/store.ts';
 import type { VersionVector } from '../../causality/version-vector.ts';
 import { parseStoredKey, type StoredKey } from './stored-key.ts';
 
-/**
- * All data of this mode are rows of the store's table. So the followers of a region get them through the log, like the
- * keys of a single leader. The prefix of a row's name says what it is.
- */
 export const rowNames = {
   /** A `ConflictRecord`, under its number. */
   conflict: 'c/',
@@ -19,19 +20,22 @@ export const rowNames = {
   key: 'k/',
   /** The one `RegionTotals`. */
   totals: 't/',
-  /** Marks a key that has early changes, or no answer of the handler. */
+  /**
+   * Marks a key that the leader must look at again: a change came before its causes, or the conflict handler gave no
+   * value.
+   */
   unfinished: 'u/',
 } as const;
 
 /** The facts about all keys of a region. Every entry changes this row. */
 export interface RegionTotals {
-  /** The changes that are applied. Those of each origin have no gaps. */
+  /** For each origin (a leader in one epoch), the number of its changes that are applied. They have no gaps. */
   readonly have: VersionVector;
   /** The hybrid logical clock. */
   readonly stamp: number;
   /** The sum of the hashes of all keys with their versions. */
   readonly digest: Hash48;
-  /** The same for the computed values. */
+  /** The same for the values that the conflict handler or Yjs has computed. */
   readonly answers: Hash48;
   readonly keys: number;
   /** The keys that show several values. */
@@ -75,11 +79,11 @@ export function readStoredKey(state: State, key: string): StoredKey {
 
 /** The rows with this prefix in order, without the prefix. `after`: a name without the prefix. */
 export function* scanRows(state: State, prefix: string, after: string | null = null): Generator<Pair> {
-  for (let from = after === null ? prefix.slice(0, -1) : prefix + after; ;) {
-    const { pairs, more } = state.read({ kind: 'scan', after: from, limit: 64 }) as Extract<
-      Result,
-      { kind: 'page' }
-    >;
+  // A scan begins after `from`, and "k" sorts before all rows that begin with "k/".
+  let from = after === null ? prefix.slice(0, -1) : prefix + after;
+  for (;;) {
+    const page = state.read({ kind: 'scan', after: from, limit: 64 });
+    const { pairs, more } = page as Extract<Result, { kind: 'page' }>;
     for (const [name, text] of pairs) {
       if (!name.startsWith(prefix)) return;
       yield [name.slice(prefix.length), text];
@@ -89,7 +93,10 @@ export function* scanRows(state: State, prefix: string, after: string | null = n
   }
 }
 
-/** `have` before and after an entry; null for an entry without rows. */
+/**
+ * The region's `have` before and after an entry; null for an entry without rows. The totals are the last row of each
+ * entry.
+ */
 export function haveAround({
   body,
 }: Entry): { readonly before: VersionVector; readonly after: VersionVector } | null {

@@ -1,3 +1,14 @@
+/**
+ * What a change, or a merge with another replica, does to one key. A key keeps all its concurrent versions, and a change
+ * replaces those that its *context* (a version vector of what its writer had seen) covers:
+ *
+ *     versions before    change                        versions after
+ *     Oslo               Lima, has not seen Oslo       Oslo, Lima
+ *     Oslo, Lima         deletion, has seen both       none
+ *
+ * A deletion needs no tombstone. The replica's `have`, the version vector of all changes that it has applied, still
+ * covers the deleted versions, which shows that they were replaced.
+ */
 import {
   covers,
   includesClock,
@@ -11,7 +22,6 @@ import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
 import { joinResets, type CounterReset } from './resets.ts';
 import type { HandlerAnswer } from './tools.ts';
 
-/** A key at one replica. A deletion leaves no version, because `have` says that the deleted ones were seen (M12). */
 export interface StoredKey {
   /** The versions that no applied change has replaced, in the order of their stamps. */
   readonly versions: readonly KeyVersion[];
@@ -19,9 +29,9 @@ export interface StoredKey {
   readonly winner?: KeyVersion | undefined;
   /** Only for keys that were counters. */
   readonly resets?: readonly CounterReset[] | undefined;
-  /** Only without causal delivery: changes that came before versions which they replace. */
+  /** Only without causal delivery: the changes that arrived before versions which they replace. */
   readonly early?: readonly EarlyChange[] | undefined;
-  /** The answer of the handler, or a text. It is stored, so that a read runs neither the handler nor Yjs. */
+  /** The result of the conflict handler, or a text. It is stored so that reads run neither the handler nor Yjs. */
   readonly computed?: HandlerAnswer | undefined;
 }
 
@@ -39,15 +49,17 @@ export function parseStoredKey(text: string | null): StoredKey {
   return text === null ? { versions: [] } : (JSON.parse(text) as StoredKey);
 }
 
+/** Whether a write of `part` with this context replaces a version. */
 function replaces(part: KeyPart, context: VersionVector, version: KeyVersion): boolean {
   // Within a type, a write replaces only its own field. Writes other than increments also replace all other types, or
   // these would show again when a collection is empty.
-  const isMeant = part.type === version.type ? part.field === version.field : part.type !== 'counter';
-  return isMeant && covers(context, version);
+  const isSamePart = part.type === version.type ? part.field === version.field : part.type !== 'counter';
+  return isSamePart && covers(context, version);
 }
 
+/** Whether a change that replaces the version has arrived before it. */
 function wasReplaced({ early = [] }: StoredKey, version: KeyVersion): boolean {
-  return early.some((one) => replaces(one, one.context, version));
+  return early.some((change) => replaces(change, change.context, version));
 }
 
 /** Covers all versions that the replica has, or knows to be replaced. */
@@ -55,13 +67,15 @@ export function contextOfKey({ stored, have }: KeyAtReplica): VersionVector {
   return (stored.early ?? []).reduce((all, { context }) => joinClocks(all, context), have);
 }
 
-/** M5: the key after a change. `have` includes the change. */
+/** The key after a change. `have` includes the change. */
 export function applyToKey({ stored, have }: KeyAtReplica, change: Change, rules: ConflictRules): StoredKey {
   const { version } = change;
   const context = contextOfChange(change);
-  const kept = stored.versions.filter((one) => !replaces(version, context, one) && !sameDot(one, version));
+  const remaining = stored.versions.filter(
+    (old) => !replaces(version, context, old) && !sameDot(old, version),
+  );
   const isLive = version.value !== null && !wasReplaced(stored, version);
-  const versions = isLive ? [...kept, version] : kept;
+  const versions = isLive ? [...remaining, version] : remaining;
   return {
     versions: versions.length > 1 ? versions.toSorted(compareStamps) : versions,
     winner: findNextWinner(stored, change, rules),
@@ -70,6 +84,7 @@ export function applyToKey({ stored, have }: KeyAtReplica, change: Change, rules
   };
 }
 
+/** A change is early if its context covers versions that this replica has yet to get. */
 function findNextEarly({ early }: StoredKey, change: Change, have: VersionVector): StoredKey['early'] {
   const context = contextOfChange(change);
   if (early === undefined && includesClock(have, context)) return undefined;
@@ -81,44 +96,48 @@ function findNextEarly({ early }: StoredKey, change: Change, have: VersionVector
 function findNextWinner({ winner }: StoredKey, change: Change, rules: ConflictRules): KeyVersion | undefined {
   const { ignoresCauses = false } = rowOfPolicy(rules.policy);
   if (change.version.type === 'counter' || (!rules.isEager && !ignoresCauses)) return winner;
-  // For the plain value, an edit is a deletion.
+
+  // For the key's plain value, an edit of a collection counts as a deletion.
   const version = change.version.type === undefined ? change.version : { ...change.version, value: null };
   if (winner === undefined || (!ignoresCauses && covers(contextOfChange(change), winner))) return version;
   return pickWinner([winner, version], rules);
 }
 
-/** One item for each part, and only while versions that it replaces can still arrive. */
+/** The early changes that still wait for versions, joined into one for each part of the key. */
 export function keepEarly(
   early: readonly EarlyChange[],
   have: VersionVector,
 ): readonly EarlyChange[] | undefined {
   const needed = early.filter(({ context }) => !includesClock(have, context));
   if (needed.length === 0) return undefined;
-  return Array.from(Map.groupBy(needed, ({ type, field }) => `${type} ${field}`).values(), (same) => ({
+  const byPart = Map.groupBy(needed, ({ type, field }) => `${type} ${field}`);
+  return Array.from(byPart.values(), (same) => ({
     ...same[0]!,
     context: same.map(({ context }) => context).reduce(joinClocks),
   }));
 }
 
-/** M12: a version stays if both replicas have it, or if the replica without it has not seen it yet. */
-export function mergeKeys(own: KeyAtReplica, other: KeyAtReplica, rules: ConflictRules): StoredKey {
-  const winners = [own.stored.winner, other.stored.winner].filter((one) => one !== undefined);
+/** Merges the copies of two replicas. A version stays if both have it, or if the replica without it has not seen it yet. */
+export function mergeKeys(local: KeyAtReplica, other: KeyAtReplica, rules: ConflictRules): StoredKey {
+  const winners = [local.stored.winner, other.stored.winner].filter((winner) => winner !== undefined);
   return {
     versions: [
-      ...own.stored.versions.filter((one) => hasVersion(other.stored, one) || isNewTo(other, one)),
-      ...other.stored.versions.filter((one) => isNewTo(own, one)),
+      ...local.stored.versions.filter(
+        (version) => hasVersion(other.stored, version) || isNewTo(other, version),
+      ),
+      ...other.stored.versions.filter((version) => isNewTo(local, version)),
     ].toSorted(compareStamps),
     winner: winners.length === 0 ? undefined : pickWinner(winners, rules),
-    resets: joinResets(own.stored.resets, other.stored.resets),
+    resets: joinResets(local.stored.resets, other.stored.resets),
     early: keepEarly(
-      [...(own.stored.early ?? []), ...(other.stored.early ?? [])],
-      joinClocks(own.have, other.have),
+      [...(local.stored.early ?? []), ...(other.stored.early ?? [])],
+      joinClocks(local.have, other.have),
     ),
   };
 }
 
 export function hasVersion({ versions }: StoredKey, version: Dot): boolean {
-  return versions.some((one) => sameDot(one, version));
+  return versions.some((other) => sameDot(other, version));
 }
 
 export function isNewTo({ stored, have }: KeyAtReplica, version: KeyVersion): boolean {
@@ -126,14 +145,16 @@ export function isNewTo({ stored, have }: KeyAtReplica, version: KeyVersion): bo
 }
 
 /**
- * Equal on all replicas that have applied the same changes. Empty if the key does not exist. `row`: the key as JSON, if
- * it is at hand. Most rows have nothing but versions, so their text need not be made again.
+ * The text that goes into the digest. It is equal on all replicas that have applied the same changes, and empty if the
+ * key does not exist. `row` is the key as JSON, if the caller has it.
  */
 export function serializeVersions(stored: StoredKey, row: string | null = null): string {
   const { versions, winner, resets, early, computed } = stored;
   if (versions.length === 0 && (winner ?? resets) === undefined) return '';
+
   // This must name every other field of `StoredKey`, or that field would become a part of the digest.
-  return row !== null && (winner ?? resets ?? early ?? computed) === undefined
-    ? `[${row.slice('{"versions":'.length, -1)},null,null]`
-    : JSON.stringify([versions, winner, resets]);
+  const hasOnlyVersions = (winner ?? resets ?? early ?? computed) === undefined;
+  // The fast path cuts the versions out of the row: `{"versions":[…]}` becomes `[[…],null,null]`.
+  if (row !== null && hasOnlyVersions) return `[${row.slice('{"versions":'.length, -1)},null,null]`;
+  return JSON.stringify([versions, winner, resets]);
 }

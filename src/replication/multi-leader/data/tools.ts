@@ -1,3 +1,7 @@
+/**
+ * The two ways to merge values that need outside code: the user's conflict handler (`conflict=custom=FILE`), which gets
+ * the concurrent values of a key and returns one, and the library Yjs, which merges concurrent edits of a text.
+ */
 import type { TextEdit } from '../../requests/edit.ts';
 import type { NodeId } from '../../node-id.ts';
 
@@ -19,14 +23,18 @@ export interface HandlerAnswer {
 
 export type ConflictHandler = (versions: readonly HandlerVersion[], key: string) => HandlerAnswer;
 
-/** A state is a whole document. Several states stand for their merge. */
+/** A *state* is a whole Yjs document. A list of states stands for their merge. */
 export interface TextCodec {
+  /** The text that the user sees. */
   show(states: readonly string[]): string;
-  /** `id` must differ from those of all other edits. Null: the edit is beyond the end of the text. */
+  /**
+   * The state after an edit; null if the edit is beyond the end of the text. `id` must differ from those of all other
+   * edits.
+   */
   edit(states: readonly string[], edit: TextEdit, id: number): string | null;
 }
 
-/** `Boot.tools` of this mode. The host loads them, so that other modes and the command line need not. */
+/** A replica gets these in `Boot.tools`. The node process loads them, so that other modes and the command line need not. */
 export interface ConflictTools {
   readonly text: TextCodec;
   readonly handler: ConflictHandler | null;

@@ -1,3 +1,8 @@
+/**
+ * Computes the values that a read shows from the stored versions of a key. Concurrent puts of "Oslo" and "Lima" show as
+ * the later one under `lww-hlc`, and as both under `record`. Increments add to the value of a put. A collection (a set,
+ * map or text) hides concurrent puts and older collections, except under `record`.
+ */
 import { addInt64 } from '../../../lib/int64.ts';
 import { isCollectionType, type CollectionType, type KeyVersion, type ValueType } from './change.ts';
 import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
@@ -12,15 +17,19 @@ interface KeyView {
   readonly sources: readonly KeyVersion[];
 }
 
-/** The collections that leaders have concurrently made of a key. The one with the newest edit comes last. */
+/**
+ * The types of collection that a key has: several, if leaders gave it different types concurrently. The type with the
+ * newest edit comes last.
+ */
 export function collectionsOf({ versions }: StoredKey): readonly CollectionType[] {
   if (!versions.some(({ type }) => isCollectionType(type))) return [];
-  return [...new Set(versions.map(({ type }) => type).toReversed())].filter(isCollectionType).toReversed();
+  const newestFirst = new Set(versions.map(({ type }) => type).toReversed());
+  return [...newestFirst].filter(isCollectionType).toReversed();
 }
 
-/** Null: the versions of puts. */
+/** With the type null, the versions of puts. */
 export function versionsOfType({ versions }: StoredKey, type: ValueType | null): readonly KeyVersion[] {
-  return versions.filter((one) => (one.type ?? null) === type);
+  return versions.filter((version) => (version.type ?? null) === type);
 }
 
 export function showKey(stored: StoredKey, rules: ConflictRules): readonly string[] {
@@ -31,7 +40,6 @@ export function showKey(stored: StoredKey, rules: ConflictRules): readonly strin
   return viewKey(stored, rules).values;
 }
 
-/** M6, M7. A view never creates a write, so equal versions give equal values. */
 export function viewKey(stored: StoredKey, rules: ConflictRules): KeyView {
   const views = [
     addIncrements(viewPuts(stored, rules), stored),
@@ -51,16 +59,19 @@ function viewPuts(stored: StoredKey, rules: ConflictRules): KeyView {
   const sources = stored.winner === undefined ? versionsOfType(stored, null) : [stored.winner];
   const values = sources.flatMap(({ value }) => value ?? []);
   if (values.length < 2) return { values, sources };
+
   const { order, combine, usesHandler } = rowOfPolicy(rules.policy);
   if (order !== undefined) {
     const winner = pickWinner(sources, rules);
     return { values: [winner.value!], sources: [winner] };
   }
-  const answer = usesHandler ? stored.computed?.value : combine?.(values);
-  if (answer === undefined) return { values, sources };
+
+  // Under `record`, and if the handler has failed, all values stay.
+  const merged = usesHandler ? stored.computed?.value : combine?.(values);
+  if (merged === undefined) return { values, sources };
   return {
-    values: [answer],
-    sources: values.includes(answer) ? sources.filter(({ value }) => value === answer) : sources,
+    values: [merged],
+    sources: values.includes(merged) ? sources.filter(({ value }) => value === merged) : sources,
   };
 }
 

@@ -1,3 +1,8 @@
+/**
+ * Declares what a multi-leader cluster adds to a snapshot of its status, and how tables, pictures and reports show that.
+ * For example, a replica's field `behind: 59` becomes the cell "59" in the column BEHIND, or "59+" if that is a lower
+ * bound.
+ */
 import { objectShape, scalar } from '../../../lib/shape.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { Cell, ModeFields, ReplicaField, ShownReplica } from '../../status/observer.ts';
@@ -36,7 +41,6 @@ export function formatBehind(replica: ShownReplica, format: (lag: unknown) => st
   return replica['behind'] === 0 ? '-' : { text: format(replica['behind'] ?? '?'), paint: 'caution' };
 }
 
-/** The fields of snapshots for a cluster with several leaders, and their form in tables. */
 export const multiLeaderFields: ModeFields = {
   page: {
     gauges: [
@@ -68,6 +72,7 @@ export const multiLeaderFields: ModeFields = {
         notes,
       };
     },
+    // `at` is an origin and its counter, such as `1@n2/7`. `have` has the last applied counter of each origin.
     hasWrite(replica, at) {
       const [actor = '', counter] = at.split('/');
       return ((replica as unknown as RegionReplicaReport).have[actor] ?? 0) >= Number(counter);
@@ -111,15 +116,18 @@ export const multiLeaderFields: ModeFields = {
       unknown: Object.fromEntries(trafficNames.map((name) => [name, null])),
     },
   ],
-  briefOptions: (options) => [
+  briefOptions: listBriefOptions,
+};
+
+/** The topology, the policy, and those options of replication that differ from their defaults. */
+function listBriefOptions(options: Readonly<Record<string, string | null>>): readonly string[] {
+  const names = ['detection', 'avoid', 'causal', 'eager', 'loop-guard'];
+  const changed = multiLeaderOptions.filter(
+    ({ name, fallback }) => names.includes(name) && options[name] !== fallback,
+  );
+  return [
     `topology ${options['topology']}`,
     `conflict ${policyIn(options)}`,
-    ...multiLeaderOptions
-      .filter(
-        ({ name, fallback }) =>
-          ['detection', 'avoid', 'causal', 'eager', 'loop-guard'].includes(name) &&
-          options[name] !== fallback,
-      )
-      .map(({ name }) => `${name} ${options[name]}`),
-  ],
-};
+    ...changed.map(({ name }) => `${name} ${options[name]}`),
+  ];
+}

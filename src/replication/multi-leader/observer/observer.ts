@@ -1,3 +1,11 @@
+/**
+ * Turns the statuses of the built-in multi-leader nodes into the report that `replab status` shows. No node leads all
+ * others, so each is compared with the union of all changes. Its `have` counts the changes that it has applied of each
+ * origin: if n1 has {n1: 5, n2: 2} and n2 has {n1: 3, n2: 3}, then n1 is 1 change behind, and n2 is 2 behind.
+ *
+ * Lost writes, and changes that only one node has, are notes and not findings, so they affect neither the health nor
+ * `wait`.
+ */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count } from '../../../lib/text.ts';
 import { formatActor } from '../../causality/actor.ts';
@@ -5,6 +13,7 @@ import { firstLayout } from '../../layout.ts';
 import {
   type ClusterReport,
   type ConflictReport,
+  type HealthNote,
   type ReportedFinding,
   type ObservedCluster,
   type Observer,
@@ -69,29 +78,33 @@ export interface RegionsReport {
 /** The observer stops counting here, so that its memory stays small. The count is a lower bound anyway. */
 const maxLosers = 50_000;
 
-/** Judges a cluster by the changes that each node has applied. No node leads all the others. */
 export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #cluster: ObservedCluster;
-  #contents: readonly string[] = [];
-  /** The last answer of each disk. */
-  readonly #heard = new Map<DiskId, MultiLeaderStatus>();
+  /** Of the last two rounds of probes, the newest first. */
+  #fingerprints: readonly string[] = [];
+  readonly #lastStatuses = new Map<DiskId, MultiLeaderStatus>();
   /** All changes that any answer has shown. Counters have no gaps, so this also covers trimmed changes. */
-  #seen: VersionVector = [];
-  /** The dots of the writes that have lost a conflict at any node. */
+  #seenChanges: VersionVector = [];
+  /**
+   * The dots of the writes that have lost a conflict at any node. Their number is a lower bound: a merge of whole states
+   * records only the last versions, a postponed handler decides after the record was made, and a region can overwrite
+   * its records between two probes.
+   */
   #losers = new Set<string>();
   readonly #comparisons = new Comparisons();
   readonly #lagging = new LaggingNodes('change');
   readonly #copies = new SoleCopies<VersionVector>(
-    (own, others) => countLacking(others.reduce(joinClocks, []), own),
+    (have, others) => countLacking(others.reduce(joinClocks, []), have),
     'change',
   );
 
+  /** What survives `down --keep`. */
   readonly memory = {
-    dump: () => ({ seen: this.#seen, losers: [...this.#losers] }),
+    dump: () => ({ seen: this.#seenChanges, losers: [...this.#losers] }),
     load: (dumped: unknown): void => {
       // Older releases kept no losers.
       const { seen, losers = [] } = dumped as { seen: VersionVector; losers?: readonly string[] };
-      this.#seen = seen;
+      this.#seenChanges = seen;
       this.#losers = new Set(losers);
     },
   };
@@ -103,25 +116,25 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   note(answers: readonly ProbeAnswer<MultiLeaderStatus>[]): void {
     for (const { disk, replicas } of answers) {
       const status = replicas[0]!;
-      this.#heard.set(disk, status);
-      this.#seen = [status.totals.have, status.cut].reduce(joinClocks, this.#seen);
+      this.#lastStatuses.set(disk, status);
+      this.#seenChanges = [status.totals.have, status.cut].reduce(joinClocks, this.#seenChanges);
     }
     this.#noteLosers(answers.map(({ replicas }) => replicas[0]!.losers));
     this.#comparisons.note(answers);
-    this.#contents = [
-      describeContents(answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }))),
-      ...this.#contents.slice(0, 1),
+    this.#fingerprints = [
+      fingerprintNodes(answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }))),
+      ...this.#fingerprints.slice(0, 1),
     ];
   }
 
   isMoving(): boolean {
-    return this.#contents[0] !== this.#contents[1];
+    return this.#fingerprints[0] !== this.#fingerprints[1];
   }
 
   forget(): void {
-    this.#contents = [];
-    this.#seen = [];
-    this.#heard.clear();
+    this.#fingerprints = [];
+    this.#seenChanges = [];
+    this.#lastStatuses.clear();
     this.#losers.clear();
     this.#copies.forget();
     this.#lagging.forget();
@@ -137,10 +150,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       replicas === null ? [] : [{ id, status: replicas[0]! }],
     );
     const round = readRound(answered, multiLeaderSettings(options, layout));
-    const traffic = { ...noTraffic };
-    for (const name of Object.keys(traffic) as (keyof ChangeTraffic)[]) {
-      for (const { status } of answered) traffic[name] += status.traffic[name];
-    }
+
     const data = this.#comparisons.compare(nodes, null, sampleRegions(round), nowMs);
     const copies = this.#copies.report(
       nodes.map(({ id }) => id),
@@ -156,53 +166,70 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     const replicas = Object.fromEntries(
       answered.map((node) => [node.id, reportReplica(node, round, copies.missingAtLeast)]),
     );
+
     const judged = reportRegions(nodes, round, this.#findOutdated(nodes, round), data);
     const findings = [...judged.findings, ...this.#lagging.listFindings(replicas, nowMs)];
     const shard: ShardReport = { ...judged, findings, soleCopies: copies.soleCopies, conflicts, replicas };
-    const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
-    const open = countOpen(round);
+
+    const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seenChanges);
+    const traffic = sumTraffic(answered);
     return {
       cluster: { regions: round.regions, traffic, lostChanges: { atLeast: lost } } satisfies RegionsReport,
       options,
       summary: shard.summary,
       facts: { topology: round.settings.topology },
       notes: [
-        ...(lost === null || lost === 0
-          ? []
-          : [
-              {
-                text: `at least ${count(lost, 'change')} ${lost === 1 ? 'is' : 'are'} lost`,
-                topic: 'lost-writes',
-                lostAtLeast: lost,
-              } as const,
-            ]),
+        ...describeLostChanges(lost),
         ...describeConflictLosses(this.#losers.size, policy),
         ...copies.notes,
-        ...(open === 0 || rowOfPolicy(policy).usesHandler === true
-          ? []
-          : [{ text: `${count(open, 'key')} with several values: \`replab conflicts\` lists them` }]),
+        ...describeOpenConflicts(round),
       ],
       shards: [shard],
     };
   }
 
-  /** A node that lags may still list a write as lost that another has revived, so revivals come last. */
+  /**
+   * A write is *revived* if it had lost and reads show it again. A lagging node may still list it as lost, so revivals
+   * come last.
+   */
   #noteLosers(all: readonly ConflictLosers[]): void {
     for (const write of all.flatMap(({ lost }) => lost))
       if (this.#losers.size < maxLosers) this.#losers.add(write);
     for (const write of all.flatMap(({ revived }) => revived)) this.#losers.delete(write);
   }
 
+  /** Looks in each region for a silent node whose log was ahead of the nodes that respond. */
   #findOutdated(all: readonly SeenNode[], round: RegionRound): readonly ReportedFinding[] {
     return round.regions.flatMap((region) => {
       const nodes = all.filter(({ id }) => region.nodes.includes(id));
       const silent = nodes
-        .filter(({ replicas, disk }) => replicas === null && this.#heard.has(disk))
-        .map(({ id, disk }) => ({ id, status: this.#heard.get(disk)! }));
+        .filter(({ replicas, disk }) => replicas === null && this.#lastStatuses.has(disk))
+        .map(({ id, disk }) => ({ id, status: this.#lastStatuses.get(disk)! }));
       const answered = round.answered.filter(({ id }) => region.nodes.includes(id));
       return silent.length === 0 ? [] : findOutdatedLog({ nodes, answered, silent });
     });
   }
+}
+
+function sumTraffic(answered: readonly RegionNode[]): ChangeTraffic {
+  const traffic = { ...noTraffic };
+  for (const name of Object.keys(traffic) as (keyof ChangeTraffic)[]) {
+    for (const { status } of answered) traffic[name] += status.traffic[name];
+  }
+  return traffic;
+}
+
+function describeLostChanges(lost: number | null): readonly HealthNote[] {
+  if (lost === null || lost === 0) return [];
+  const text = `at least ${count(lost, 'change')} ${lost === 1 ? 'is' : 'are'} lost`;
+  return [{ text, topic: 'lost-writes', lostAtLeast: lost }];
+}
+
+/** With a handler, keys that have several values are a finding instead. */
+function describeOpenConflicts(round: RegionRound): readonly HealthNote[] {
+  const open = countOpen(round);
+  if (open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true) return [];
+  return [{ text: `${count(open, 'key')} with several values: \`replab conflicts\` lists them` }];
 }
 
 function findHandling(policy: PolicyName): ConflictReport['handling'] {
@@ -221,13 +248,16 @@ function reportRegions(
   const ids = nodes.map(({ id }) => id);
   const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
   const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
+
   const diverged = findDivergence(answered);
   const found =
     unaudited === undefined
       ? (diverged ?? findBacklog(round) ?? noDifference)
       : differAt(unaudited.id, 'has yet to check its data');
-  const known = found === noDifference ? 'equal' : 'behind';
-  const isUnknown = unaudited !== undefined || silent.length > 0;
+  let contents: ShardReport['contents'] = found === noDifference ? 'equal' : 'behind';
+  if (unaudited !== undefined || silent.length > 0) contents = 'unknown';
+  if (diverged !== null || data.hasDiverged) contents = 'diverged';
+
   const writers = leaders.filter(({ status }) => status.stopped === null).map(({ id }) => id);
   const followers = answered.filter(({ status }) => status.role === 'follower').map(({ id }) => id);
   const minority = Math.floor((ids.length - 1) / 2);
@@ -237,10 +267,10 @@ function reportRegions(
       (a, b) => Number(b.level === 'bad') - Number(a.level === 'bad'),
     ),
     missing: silent.length > 0 ? `waiting for an answer of ${silent.join(', ')}` : findUnlinked(round),
-    contents: diverged !== null || data.hasDiverged ? 'diverged' : isUnknown ? 'unknown' : known,
+    contents,
     compared: data.compared,
     ...found,
-    fingerprint: describeContents(answered),
+    fingerprint: fingerprintNodes(answered),
     writers,
     lastWriter: null,
     writes: countLacking([], all),
@@ -283,7 +313,7 @@ function reportReplica(node: RegionNode, round: RegionRound, missingAtLeast: num
   };
 }
 
-function describeContents(answered: readonly RegionNode[]): string {
+function fingerprintNodes(answered: readonly RegionNode[]): string {
   return answered
     .map(({ id, status: { totals } }) => `${id} ${formatHash(hash48(JSON.stringify(totals)))}`)
     .join();

@@ -1,3 +1,9 @@
+/**
+ * Reads one round of status probes of a multi-leader cluster: which node leads each region, which regions reach each
+ * other, and how the nodes differ. A node's `have` is the version vector of the changes that it has applied. A node
+ * whose `have` lacks changes is merely behind ("n2 lacks 3 changes"), but two nodes with the same `have` and different
+ * digests have diverged.
+ */
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { currentLeader } from '../../single-leader/operator/promotion.ts';
@@ -32,7 +38,7 @@ export interface RegionView {
   readonly reaches: readonly string[];
 }
 
-/** The answers of one round of probes. */
+/** The responses to one round of probes. */
 export interface RegionRound {
   readonly settings: MultiLeaderSettings;
   readonly answered: readonly RegionNode[];
@@ -44,22 +50,24 @@ export interface RegionRound {
 }
 
 export function readRound(answered: readonly RegionNode[], settings: MultiLeaderSettings): RegionRound {
-  const { regions: map, edges, offline } = settings;
-  const led = map.names.map((name) => {
-    const leader = currentLeader(answered.filter(({ id }) => map.regionOf(id) === name))?.id ?? null;
-    return { name, nodes: map.nodesIn(name), leader, offline: offline.includes(name) };
+  const { regions: regionMap, edges, offline } = settings;
+  const withLeaders = regionMap.names.map((name) => {
+    const leader = currentLeader(answered.filter(({ id }) => regionMap.regionOf(id) === name))?.id ?? null;
+    return { name, nodes: regionMap.nodesIn(name), leader, offline: offline.includes(name) };
   });
-  const active = new Set(led.filter(isActiveRegion).map(({ name }) => name));
+
+  const active = new Set(withLeaders.filter(isActiveRegion).map(({ name }) => name));
   const working = edges.filter(({ from, to }) => active.has(from) && active.has(to));
-  const regions = led.map((region) => {
+  const regions = withLeaders.map((region) => {
     const reached = findReached(working, region.name);
     return {
       ...region,
       sendsTo: edges.filter(({ from }) => from === region.name).map(({ to }) => to),
-      reaches: map.names.filter((name) => name !== region.name && reached.has(name)),
+      reaches: regionMap.names.filter((name) => name !== region.name && reached.has(name)),
     };
   });
-  const leaders = led.flatMap(({ leader }) => answered.filter(({ id }) => id === leader));
+
+  const leaders = withLeaders.flatMap(({ leader }) => answered.filter(({ id }) => id === leader));
   return {
     settings,
     answered,
@@ -73,28 +81,32 @@ export function isActiveRegion({ leader, offline }: Pick<RegionView, 'leader' | 
   return leader !== null && !offline;
 }
 
-/** M12: the leaders that lack writes of this leader's region which its log no longer has. */
+/** The leaders that lack writes of this leader's region which its log no longer has. */
 export function findBeyondLog(
   { id, status }: RegionNode,
   { leaders, settings: { regions } }: RegionRound,
 ): readonly NodeId[] {
-  const own = status.trimmed.filter(([actor]) => regions.regionOfActor(actor) === regions.regionOf(id));
-  return status.role === 'leader'
-    ? leaders.filter((other) => !includesClock(other.status.totals.have, own)).map((other) => other.id)
-    : [];
+  if (status.role !== 'leader') return [];
+  const trimmedOfRegion = status.trimmed.filter(
+    ([actor]) => regions.regionOfActor(actor) === regions.regionOf(id),
+  );
+  return leaders
+    .filter((other) => !includesClock(other.status.totals.have, trimmedOfRegion))
+    .map((other) => other.id);
 }
 
-/** Whether the data of a node are all that its changes make. A node without entries has yet to copy them. */
+/**
+ * Whether a node's data reflect exactly its `have`: it is not still copying a snapshot, waiting for the conflict
+ * handler, or in the middle of a merge.
+ */
 function isComparable({ status: { totals, applied } }: RegionNode): boolean {
   return applied.index > 0 && totals.postponed === 0 && totals.isMerging !== true;
 }
 
-/** I17: describes two nodes that have applied the same changes, and differ all the same. Null: there are none. */
+/** Describes two nodes that have applied the same changes, and differ all the same. Null: there are none. */
 export function findDivergence(answered: readonly RegionNode[]): NodeDifference | null {
-  const finished = answered.filter(isComparable);
-  for (const [first, ...others] of Map.groupBy(finished, ({ status }) =>
-    String(status.totals.have),
-  ).values()) {
+  const byChanges = Map.groupBy(answered.filter(isComparable), ({ status }) => String(status.totals.have));
+  for (const [first, ...others] of byChanges.values()) {
     for (const { id, status } of others) {
       const both = `and ${id} have the same changes`;
       if (status.totals.digest !== first!.status.totals.digest)
@@ -106,7 +118,10 @@ export function findDivergence(answered: readonly RegionNode[]): NodeDifference 
   return null;
 }
 
-/** Nodes are compared at equal version vectors. `at` counts their changes. */
+/**
+ * The digest of each node, for the search for a divergence. Digests are compared only at an equal `point`, here the
+ * `have`.
+ */
 export function sampleRegions({ answered, regions }: RegionRound): RoundSamples {
   const samples = new Map<NodeId, readonly DigestSample[]>();
   for (const { id, status } of answered.filter(isComparable)) {
@@ -141,6 +156,8 @@ export function findBacklog({ answered, leaders, all, settings }: RegionRound): 
  * still return changes from before a failover.
  */
 export function countLostChanges({ answered, all }: RegionRound, seen: VersionVector): number | null {
+  // A failover cuts changes off the old leader's log (`cut`). They can come back if it is resending them, or if another
+  // node has some that it lacks.
   const mayReturn = answered.some(
     ({ status }) => status.salvaging > 0 || !includesClock(status.totals.have, meetClocks(all, status.cut)),
   );

@@ -16,7 +16,10 @@ import type { TopologyEdge } from '../topology.ts';
 /** A replica reports at most this many frequent events of one kind in a second. */
 const eventsPerSecond = 10;
 
-/** The data that all parts of a replica share. */
+/**
+ * The state that all parts of a multi-leader replica share: its node and region, the settings, the topology and the
+ * time. The parts do no I/O: messages, replies and timers are collected here, as the effects of the current step.
+ */
 export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   readonly clusterId: string;
   readonly self: NodeId;
@@ -33,11 +36,12 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     },
   };
   settings!: MultiLeaderSettings;
+  /** The monotonic clock and the wall clock at the current step, in ms. */
   now = 0;
   wall = 0;
   #edges = new Set<string>();
-  #ids = 0;
-  readonly #reported = new Map<EventName, { readonly sinceMs: number; count: number }>();
+  #lastNumber = 0;
+  readonly #eventCounts = new Map<EventName, { readonly sinceMs: number; count: number }>();
 
   constructor(boot: Boot) {
     super();
@@ -59,12 +63,12 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     return this.settings.regions.nodesIn(this.region).length === 1;
   }
 
-  /** It grows with the number of regions, to limit the traffic. */
+  /** The period of the regular work. It grows with the number of regions, to limit the traffic. */
   get tickMs(): number {
     return Math.max(100, Math.min(15 * this.settings.regions.names.length, this.settings.suspectMs / 3));
   }
 
-  /** For a leader: whether its log can take entries now. */
+  /** Whether a leader's log can take entries: not during a switchover, and not on a full disk. */
   get canAppend(): boolean {
     return !this.inRegion.isHolding && !this.store.local.isFull();
   }
@@ -78,7 +82,10 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     return this.#edges.has(`${from}:${to}`);
   }
 
-  /** M2: whether `from` passes on the changes of this origin without being asked. It does unless `to` gets them directly. */
+  /**
+   * Whether `from` sends `to` the changes of an origin without being asked. It sends its own, and those of regions
+   * without an edge to `to`. In a ring a → b → c, b relays the changes of a; in all-to-all it does not.
+   */
   relays({ from, to }: TopologyEdge, origin: ActorId): boolean {
     const source = this.settings.regions.regionOfActor(origin);
     return source === from || !this.hasEdge(source, to);
@@ -89,7 +96,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     return region === this.region || (!offline.includes(region) && !offline.includes(this.region));
   }
 
-  /** No other replica of this node draws the same id. */
+  /** An id that no other replica of this node gets, even after a restart. */
   drawId(): string {
     const { disk, boot } = this.store.local.get();
     return `${disk}.${boot}.${Math.floor(this.now * 1000).toString(36)}.${this.drawNumber()}`;
@@ -97,8 +104,8 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
 
   /** Shorter than an id, and unique only within this replica. */
   drawNumber(): number {
-    this.#ids += 1;
-    return this.#ids;
+    this.#lastNumber += 1;
+    return this.#lastNumber;
   }
 
   sendChanges(to: NodeId, sequence: StreamSequence | null, changes: readonly Change[]): void {
@@ -109,10 +116,11 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
 
   /** The number of events with this name in the current second, including this one. */
   #countEvent(name: EventName): number {
-    const last = this.#reported.get(name);
-    const second =
-      last !== undefined && this.now - last.sinceMs < 1000 ? last : { sinceMs: this.now, count: 0 };
-    this.#reported.set(name, second);
-    return (second.count += 1);
+    const last = this.#eventCounts.get(name);
+    const isSameSecond = last !== undefined && this.now - last.sinceMs < 1000;
+    const second = isSameSecond ? last : { sinceMs: this.now, count: 0 };
+    this.#eventCounts.set(name, second);
+    second.count += 1;
+    return second.count;
   }
 }

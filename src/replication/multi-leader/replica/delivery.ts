@@ -1,10 +1,14 @@
+/**
+ * Causal delivery: applies each change of other leaders once, and only after the changes that its writer had seen (its
+ * causes). If an update from n2 overtakes the insert from n1 that it follows, the update is held in memory, and applied
+ * when the insert has arrived. The ledger's `have` is the version vector of the applied changes.
+ */
 import type { ActorId } from '../../causality/actor.ts';
 import { counterIn, covers } from '../../causality/version-vector.ts';
 import { isDeliverable, type Change } from '../data/change.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { Ledger } from './ledger.ts';
 
-/** M4: applies the changes of other leaders, each once, and holds back those whose causes have not arrived. */
 export class Delivery {
   readonly #core: MultiLeaderCore;
   readonly #ledger: Ledger;
@@ -20,6 +24,7 @@ export class Delivery {
     return [...this.#held.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
+  /** Whether the next change of an origin has arrived, and waits. */
   holdsNext(origin: ActorId): boolean {
     return this.#findNext(origin) !== undefined;
   }
@@ -27,12 +32,17 @@ export class Delivery {
   /** Only changes of a current stream may be held, because its window limits their number. */
   take(change: Change, mayHold: boolean): void {
     const { actor, counter } = change.version;
-    if (covers(this.#ledger.have, change.version)) this.#core.traffic.duplicates += 1;
-    else if (!this.#tryApply(change) && mayHold)
-      this.#held.set(actor, (this.#held.get(actor) ?? new Map<number, Change>()).set(counter, change));
+    if (covers(this.#ledger.have, change.version)) {
+      this.#core.traffic.duplicates += 1;
+      return;
+    }
+    if (this.#tryApply(change) || !mayHold) return;
+    const heldOfOrigin = this.#held.get(actor) ?? new Map<number, Change>();
+    heldOfOrigin.set(counter, change);
+    this.#held.set(actor, heldOfOrigin);
   }
 
-  /** Applies all held changes that are deliverable. */
+  /** Applies all held changes that are deliverable. Each can unblock others, so it repeats until a pass applies none. */
   release(): void {
     for (let before = null; before !== this.#ledger.have;) {
       before = this.#ledger.have;
@@ -43,7 +53,7 @@ export class Delivery {
     }
   }
 
-  /** The senders must be asked again afterwards. */
+  /** Drops the held changes. The caller must ask their senders for them again. */
   clear(): void {
     this.#held.clear();
   }

@@ -1,3 +1,8 @@
+/**
+ * Synchronous conflict detection (`detection=sync`): before a leader makes a write, it asks all other regions. To write
+ * "cart", n1 sends `prepare` with its `have`, the version vector of its changes. n2 objects if it has a write of "cart"
+ * that n1 lacks, or if it is asking about "cart" itself. Then n1 refuses the write. Nobody takes a lock.
+ */
 import type { NodeId } from '../../node-id.ts';
 import { covers, counterIn } from '../../causality/version-vector.ts';
 import type { Prepare, Prepared } from '../message.ts';
@@ -16,7 +21,6 @@ export interface Inquiry {
   refusal: Refusal | null;
 }
 
-/** M9: finds conflicts before a write is made. The other leaders only answer, and keep no locks. */
 export class Detection {
   readonly #core: MultiLeaderCore;
   readonly #open = new Map<string, Inquiry>();
@@ -47,13 +51,13 @@ export class Detection {
     if (now - inquiry.askedAtMs < repeatMs) return;
     inquiry.askedAtMs = now;
     for (const region of inquiry.missing) {
-      if (this.#core.isOnlineWith(region))
+      if (this.#core.isOnlineWith(region)) {
+        // Any node of the region may be its leader.
         for (const node of settings.regions.nodesIn(region)) this.#core.send(node, inquiry.message);
-      else
-        inquiry.refusal = refusalOf(
-          'not-confirmed',
-          `${settings.offline.includes(region) ? region : this.#core.region} is offline`,
-        );
+      } else {
+        const offline = settings.offline.includes(region) ? region : this.#core.region;
+        inquiry.refusal = refusalOf('not-confirmed', `${offline} is offline`);
+      }
     }
   }
 
@@ -61,10 +65,11 @@ export class Detection {
     const isAsking = [...this.#open.values()].some(({ message }) =>
       message.keys.some((key) => keys.includes(key)),
     );
+    // A deletion leaves no version, so the ledger remembers its deletions apart.
     const hasUnseen = keys.some(
       (key) =>
         ledger.deletions.findLast(key) > counterIn(have, ledger.actor) ||
-        ledger.read(key).stored.versions.some((one) => one.actor !== actor && !covers(have, one)),
+        ledger.read(key).stored.versions.some((version) => version.actor !== actor && !covers(have, version)),
     );
     this.#core.send(from, { class: 'prepared', id, agrees: !isAsking && !hasUnseen });
   }

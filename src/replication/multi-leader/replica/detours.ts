@@ -1,3 +1,8 @@
+/**
+ * Routes changes around a broken link. Suppose that the link from n1 to n2 is cut, and n2 sees that n3 has changes of n1
+ * which n2 lacks. After `forward-after` without progress, n2 asks n3 to forward the changes of that *origin* (the leader
+ * that made them). It asks one third leader at a time, and moves to the next if the stall goes on.
+ */
 import { formatActor, type ActorId } from '../../causality/actor.ts';
 import type { NodeId } from '../../node-id.ts';
 import { counterIn, joinClocks } from '../../causality/version-vector.ts';
@@ -7,8 +12,9 @@ import type { Ledger } from './ledger.ts';
 import type { PeerLeader } from './peer.ts';
 
 /** A slow detour gets twice as much time at each try, up to this many times the first wait. */
-const maxPatience = 16;
+const maxBackoff = 16;
 
+/** An origin whose changes do not arrive. */
 interface Stall {
   /** The last change of the origin that this leader has. */
   readonly counter: number;
@@ -16,7 +22,6 @@ interface Stall {
   tries: number;
 }
 
-/** M2: asks one third leader at a time for the changes of an origin that has stopped delivering them. */
 export class Detours {
   readonly #core: MultiLeaderCore;
   readonly #ledger: Ledger;
@@ -29,36 +34,49 @@ export class Detours {
     this.#peers = peers;
   }
 
+  /** Looks for stalled origins. A `have` is the version vector of the changes that a leader has applied. */
   check(delivery: Delivery): void {
     const heard = [...this.#peers.values()].filter(({ isSuspected }) => !isSuspected);
-    for (const [origin] of heard.map(({ have }) => have).reduce(joinClocks, [])) {
+    const peersHave = heard.map(({ have }) => have).reduce(joinClocks, []);
+    for (const [origin] of peersHave) {
       const counter = counterIn(this.#ledger.have, origin);
       const helpers = heard.filter(
         (peer) => counterIn(peer.have, origin) > counter && this.#canHelp(peer, origin),
       );
+      // If the next change is here and waits for its causes, the link is not the problem.
+      if (helpers.length === 0 || delivery.holdsNext(origin)) {
+        this.#stalls.delete(origin);
+        continue;
+      }
+
+      // Progress starts the wait anew.
       const stall = this.#stalls.get(origin);
-      if (helpers.length === 0 || delivery.holdsNext(origin)) this.#stalls.delete(origin);
-      else if (stall?.counter !== counter)
+      if (stall?.counter !== counter) {
         this.#stalls.set(origin, { counter, sinceMs: this.#core.now, tries: 0 });
-      else if (
-        this.#core.now - stall.sinceMs >=
-        this.#waitMs(origin, heard) * Math.min(maxPatience, 2 ** stall.tries)
-      )
+        continue;
+      }
+
+      const waitMs = this.#waitMs(origin, heard) * Math.min(maxBackoff, 2 ** stall.tries);
+      if (this.#core.now - stall.sinceMs >= waitMs)
         this.#ask(helpers[stall.tries % helpers.length]!, origin, stall);
     }
   }
 
   /** Ends the detours of the origins that match. */
   end(matches: (origin: ActorId) => boolean): void {
-    for (const peer of this.#peers.values()) peer.origins = peer.origins.filter((one) => !matches(one));
+    for (const peer of this.#peers.values()) peer.origins = peer.origins.filter((origin) => !matches(origin));
   }
 
+  /** A peer can help if it sends to this region, and does not forward the origin's changes anyway. */
   #canHelp({ region: from }: PeerLeader, origin: ActorId): boolean {
     const to = this.#core.region;
     return this.#core.hasEdge(from, to) && !this.#core.relays({ from, to }, origin);
   }
 
-  /** M11: after a failover, only third leaders may have the last changes of the old origin. So it ignores `forward-after=off`. */
+  /**
+   * After a failover, only third leaders may have the last changes of the old leader. Then even `forward-after=off` asks
+   * them.
+   */
   #waitMs(origin: ActorId, heard: readonly PeerLeader[]): number {
     const { forwardAfterMs, suspectMs, regions } = this.#core.settings;
     const isReplaced = heard.some(
@@ -71,7 +89,7 @@ export class Detours {
     stall.sinceMs = this.#core.now;
     stall.tries += 1;
     if (helper.origins.includes(origin)) return;
-    this.end((one) => one === origin);
+    this.end((other) => other === origin);
     helper.origins = [...helper.origins, origin];
     helper.askAgain();
     this.#core.rateLimited.trace('rerouted', { origin: formatActor(origin), via: helper.node });

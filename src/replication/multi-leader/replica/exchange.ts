@@ -1,3 +1,10 @@
+/**
+ * A leader's replication with the leaders of other regions, for as long as it leads one epoch. At each tick it sends
+ * them its `have`, the version vector of the changes that it has applied. If n2 reports {n1: 3}, and this leader, n1,
+ * has made 5 changes, the `sender` for n2 streams changes 4 and 5. Incoming changes go through `delivery`, which orders
+ * them, to the `ledger`, which writes them. A peer whose log lacks the needed changes sends its whole state, which the
+ * ledger merges.
+ */
 import type { Entry } from '../../log/entry.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { Epoch } from '../../log/position.ts';
@@ -11,10 +18,9 @@ import { Detours } from './detours.ts';
 import { Ledger } from './ledger.ts';
 import { PeerLeader } from './peer.ts';
 
-/** M3: without the loop guard, a change would circle for ever. */
+/** With `loop-guard=off`, a change would circle for ever. It is still applied only once. */
 const hopLimit = 100;
 
-/** Exchanges changes with the leaders of other regions, for as long as this node leads one epoch. */
 export class LeaderExchange {
   readonly epoch: Epoch;
   readonly ledger: Ledger;
@@ -24,7 +30,7 @@ export class LeaderExchange {
   readonly #peers = new Map<NodeId, PeerLeader>();
   readonly #detours: Detours;
   /** The disk, the boot and the time of each node's newest `have`. */
-  readonly #newest = new Map<NodeId, readonly number[]>();
+  readonly #newestHaves = new Map<NodeId, Readonly<Record<'disk' | 'boot' | 'sentAt', number>>>();
   #committedIndex: number;
   #configuredAtMs: number;
 
@@ -49,11 +55,11 @@ export class LeaderExchange {
     const { peers } = this;
     const expected = now - this.#configuredAtMs > settings.suspectMs ? otherRegions : [];
     const unheard = expected.filter(
-      (one) => this.#core.isOnlineWith(one) && !peers.some(({ region }) => region === one),
+      (name) => this.#core.isOnlineWith(name) && !peers.some(({ region }) => region === name),
     );
     return [
       ...peers.filter(({ isSuspected }) => isSuspected).map(({ node }) => node),
-      ...unheard.flatMap((one) => settings.regions.nodesIn(one)),
+      ...unheard.flatMap((name) => settings.regions.nodesIn(name)),
     ];
   }
 
@@ -65,14 +71,15 @@ export class LeaderExchange {
 
   onHave({ from, disk, boot }: MessageInput, message: Have): void {
     // A late message of an earlier incarnation must not replace the current one. The first number that differs decides.
-    const moment = [disk, boot, message.sentAt];
-    const order =
-      this.#newest
-        .get(from)
-        ?.map((known, i) => moment[i]! - known)
-        .find((by) => by !== 0) ?? 0;
-    if (order < 0) return;
-    this.#newest.set(from, moment);
+    const { sentAt } = message;
+    const newest = this.#newestHaves.get(from);
+    if (newest !== undefined) {
+      const newerBy = disk - newest.disk || boot - newest.boot || sentAt - newest.sentAt;
+      if (newerBy < 0) return;
+    }
+    this.#newestHaves.set(from, { disk, boot, sentAt });
+
+    // `life` is the sender's incarnation. A new one remembers no streams.
     if (this.#peers.get(from)?.incarnation !== message.life) {
       this.#forget(from);
       this.#peers.set(from, new PeerLeader(this.#core, from, message));
@@ -81,6 +88,8 @@ export class LeaderExchange {
     if (peer.isSuspected) this.#core.trace('unsuspected', { node: from });
     peer.isSuspected = false;
     peer.heardAtMs = this.#core.now;
+
+    // The `wish` asks for a stream of changes. It counts only if it is meant for this incarnation.
     peer.have = joinClocks(peer.have, message.have);
     if (message.wish?.life === this.#incarnation) peer.sender.onWish(message.wish);
     this.#flush([peer]);
@@ -88,13 +97,14 @@ export class LeaderExchange {
 
   onStream(from: NodeId, message: ChangeBatch | StreamProbe | StatePart): void {
     const peer = this.#peers.get(from);
-    const isNext = peer?.admit(message) === true;
-    if (message.class === 'state' && isNext) peer.addPart(message);
+    const isNextInStream = peer?.admit(message) === true;
+    if (message.class === 'state' && isNextInStream) peer.addPart(message);
     if (message.class === 'changes') {
       if (!this.#core.settings.guardsLoops) this.#passAround(message.changes);
-      for (const change of message.changes) this.delivery.take(change, isNext);
-      if (isNext) {
+      for (const change of message.changes) this.delivery.take(change, isNextInStream);
+      if (isNextInStream) {
         peer.awaitsHave = true;
+        // The direct link works, so no third leader need forward this peer's changes.
         this.#detours.end((origin) => origin === peer.actor);
       }
     }
@@ -118,18 +128,19 @@ export class LeaderExchange {
 
   tick(): void {
     const { settings, otherRegions } = this.#core;
-    for (const peer of this.peers) this.#watch(peer);
+    for (const peer of this.peers) this.#checkSilence(peer);
     this.#applyWaiting();
     this.ledger.finishKeys();
     this.#detours.check(this.delivery);
     // Followers ignore it, but any of them may have become the leader.
-    for (const region of otherRegions.filter((one) => this.#core.isOnlineWith(one))) {
+    for (const region of otherRegions.filter((name) => this.#core.isOnlineWith(name))) {
       for (const node of settings.regions.nodesIn(region)) this.#sendHave(node);
     }
     this.#flush(this.peers);
   }
 
-  #watch(peer: PeerLeader): void {
+  /** Suspects a silent peer, and forgets it once its region has another leader. */
+  #checkSilence(peer: PeerLeader): void {
     const silentMs = Math.round(this.#core.now - peer.heardAtMs);
     if (!peer.isSuspected && silentMs > this.#core.settings.suspectMs) {
       peer.isSuspected = true;
@@ -150,6 +161,7 @@ export class LeaderExchange {
     for (const peer of this.#peers.values()) peer.askAgain();
   }
 
+  /** Merges each whole state that has fully arrived, unless it brings nothing new. Then applies the held changes. */
   #applyWaiting(): void {
     for (const peer of this.#peers.values()) {
       const { state } = peer;
@@ -166,7 +178,10 @@ export class LeaderExchange {
     this.delivery.release();
   }
 
-  /** In a turn that has written, this waits for `appended`: only committed entries may be sent. */
+  /**
+   * Sends the peers what is due. Only committed entries may be sent, so after a write this waits for the input
+   * `appended`.
+   */
   #flush(peers: readonly PeerLeader[], fresh: readonly Entry[] = []): void {
     if (this.ledger.hasUnsaved || this.#core.store.log.last().index !== this.#committedIndex) return;
     for (const peer of peers) {
@@ -189,7 +204,7 @@ export class LeaderExchange {
     });
   }
 
-  /** M3: sends the changes that the loop guard would have stopped here. */
+  /** With `loop-guard=off`: passes changes on to the next leader of the ring, although it has had them already. */
   #passAround(changes: readonly Change[]): void {
     const next = this.peers.find(({ region }) => this.#core.hasEdge(this.#core.region, region));
     if (next === undefined) return;

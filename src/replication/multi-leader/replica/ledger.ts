@@ -1,3 +1,10 @@
+/**
+ * The only part of a leader that writes rows. It applies a change, whether local or from another leader, to its key,
+ * records any conflict, and updates the totals of the region. A put of "cart" thus changes the rows `k/cart` and `t/`.
+ *
+ * The changes of one turn share a log entry, which the ledger buffers. Until `save`, only the ledger knows those rows.
+ * The region's `have` is the version vector of all applied changes. This leader's changes count under its `actor`.
+ */
 import { cutEventKey } from '../../events/conflict-event.ts';
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
 import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../causality/actor.ts';
@@ -32,13 +39,15 @@ import { OwnDeletions } from './deletions.ts';
 import { OpenEntry } from './open-entry.ts';
 import type { HandlerAnswer } from '../data/tools.ts';
 
-/** A larger merge becomes several entries, because each entry must fit into a message to a follower. */
+/**
+ * A larger merge becomes several entries, because each must fit into a message to a follower. So a follower can show a
+ * part of a merge. If it is then promoted, and all other copies are lost, it keeps keys that `have` does not explain.
+ */
 const mergeEntryChars = 4 * 1024 * 1024;
 /** Changes share an entry up to this size. A sender and the trimming of the log cannot take a part of one. */
 const changesEntryChars = 64 * 1024;
-const finishedPerTick = 256;
+const keysPerTick = 256;
 
-/** Makes all writes of a leader to the rows of its region, and appends them to the log. */
 export class Ledger {
   readonly actor: ActorId;
   readonly deletions: OwnDeletions;
@@ -46,12 +55,13 @@ export class Ledger {
   readonly #epoch: Epoch;
   readonly #totals: { -readonly [K in keyof RegionTotals]: RegionTotals[K] };
   #entry: OpenEntry;
-  #lastFinished: string | null = null;
+  /** Where `finishKeys` goes on. */
+  #lastVisitedKey: string | null = null;
   /** A new process may have a corrected handler, so it asks once more where the handler has failed. */
   #retriesFailures = true;
 
   constructor(core: MultiLeaderCore, epoch: Epoch) {
-    // M11: an epoch has one log that only grows, so its counters are never used twice.
+    // Each promotion begins a new origin. An epoch has one log that only grows, so its counters are never used twice.
     this.actor = actorOf(epoch.disk, epoch.number);
     this.#core = core;
     this.#epoch = epoch;
@@ -65,7 +75,7 @@ export class Ledger {
     return this.#totals.have;
   }
 
-  /** The dot and the times for the next write of this leader. */
+  /** The dot and the times for the next write of this leader. `stamp` is a hybrid logical clock in microseconds. */
   get next(): Omit<KeyVersion, 'value'> {
     const { actor } = this;
     const wall = Math.floor(this.#core.wall);
@@ -91,49 +101,53 @@ export class Ledger {
     return this.#entry.hasChanges;
   }
 
-  /** M13: call it before anything else uses the rows or the log, and before the commit. */
+  /**
+   * Appends the buffered entry to the log. Call it before anything else uses the rows or the log, and before the commit.
+   */
   save(): void {
     if (this.hasUnsaved) this.#append();
     else this.#entry = new OpenEntry(this.#core);
   }
 
-  /** Applies a deliverable change, and returns its key. `before`: the key as it is now. */
+  /** Applies a deliverable change to its key, which is `before` so far, and returns the new key. */
   apply(change: Change, before: StoredKey, writes: readonly IdentifiedWrite[] = []): StoredKey {
     const { key, version, path } = change;
     this.#totals.have = withDot(this.have, version);
     if (version.value === null && version.actor === this.actor) this.deletions.add(key, version.counter);
     this.#followStamp(version.stamp, version.actor);
-    const after = this.#write(
-      key,
-      before,
-      applyToKey({ stored: before, have: this.have }, change, this.#core.settings),
-    );
+
+    const changed = applyToKey({ stored: before, have: this.have }, change, this.#core.settings);
+    const after = this.#write(key, before, changed);
     const rivals = findRivals(before, after, change);
     if (rivals.length > 0) this.#noteConflict(key, [...rivals, version], after);
+
     this.#entry.add({ ...change, path: [...path, this.actor] }, writes);
     if (this.#entry.chars >= changesEntryChars) this.#append();
     return after;
   }
 
-  /** M12: merges all keys of another leader into the own ones. Returns the number of keys that changed. */
+  /**
+   * Merges all keys of another leader into the local ones, and returns the number of keys that changed. A merge never
+   * shares an entry with changes. Both leaders hold the whole state in memory, and serve nothing during that step.
+   */
   merge(
     from: ActorId,
     { have, stamp }: Pick<RegionTotals, 'have' | 'stamp'>,
     rows: ReadonlyMap<string, string>,
   ): number {
     this.save();
-    const ownRows = new Map(scanRows(this.#core.store.state, rowNames.key));
+    const localRows = new Map(scanRows(this.#core.store.state, rowNames.key));
     let changed = 0;
-    for (const key of new Set([...ownRows.keys(), ...rows.keys()])) {
-      const [ownText = null, otherText = null] = [ownRows.get(key), rows.get(key)];
-      if (
-        ownText === otherText ||
-        !this.#mergeKey(key, parseStoredKey(ownText), { stored: parseStoredKey(otherText), have })
-      )
+    for (const key of new Set([...localRows.keys(), ...rows.keys()])) {
+      const localText = localRows.get(key) ?? null;
+      const remoteText = rows.get(key) ?? null;
+      if (localText === remoteText) continue;
+      if (!this.#mergeKey(key, parseStoredKey(localText), { stored: parseStoredKey(remoteText), have }))
         continue;
       changed += 1;
       if (this.#entry.chars >= mergeEntryChars) this.#append({ ...this.#totals, isMerging: true });
     }
+
     this.#totals.have = joinClocks(this.have, have);
     this.#totals.hasMerged = true;
     this.#followStamp(stamp, from);
@@ -141,26 +155,30 @@ export class Ledger {
     return changed;
   }
 
-  /** Looks at some unfinished keys: forgets early changes whose causes have arrived, and asks the handler again. */
+  /**
+   * Visits a page of the keys that are marked as unfinished. It forgets each *early* change (one that came before the
+   * versions which it replaces) once those have arrived, and calls the conflict handler again where it gave no value.
+   */
   finishKeys(): void {
     const { settings, store } = this.#core;
-    const retries = this.#retriesFailures;
-    if ((settings.isCausal && this.#totals.postponed === 0 && !retries) || !this.#core.canAppend) return;
+    const retriesFailures = this.#retriesFailures;
+    const mayHaveWork = !settings.isCausal || this.#totals.postponed !== 0 || retriesFailures;
+    if (!mayHaveWork || !this.#core.canAppend) return;
+
     this.save();
     const { pairs, more } = pageOf(
-      scanRows(store.state, rowNames.unfinished, this.#lastFinished),
-      finishedPerTick,
+      scanRows(store.state, rowNames.unfinished, this.#lastVisitedKey),
+      keysPerTick,
     );
-    this.#lastFinished = more ? pairs.at(-1)![0] : null;
+    this.#lastVisitedKey = more ? pairs.at(-1)![0] : null;
     this.#retriesFailures &&= more;
+
     for (const [key] of pairs) {
       const { stored } = this.read(key);
       const { error, isPostponed = false } = stored.computed ?? {};
       const early = keepEarly(stored.early ?? [], this.have);
-      const computed =
-        isPostponed || (retries && error !== undefined)
-          ? computeValue(this.#core, key, stored)
-          : stored.computed;
+      const callsHandler = isPostponed || (retriesFailures && error !== undefined);
+      const computed = callsHandler ? computeValue(this.#core, key, stored) : stored.computed;
       if (early?.length === stored.early?.length && computed?.error === error) continue;
       this.#write(key, stored, { ...stored, early, computed });
       this.#append();
@@ -168,16 +186,19 @@ export class Ledger {
   }
 
   #mergeKey(key: string, stored: StoredKey, other: KeyAtReplica): boolean {
-    const own = { stored, have: this.have };
-    const merged = mergeKeys(own, other, this.#core.settings);
+    const local = { stored, have: this.have };
+    const merged = mergeKeys(local, other, this.#core.settings);
     if (merged.early === undefined && serializeVersions(merged) === serializeVersions(stored)) return false;
     const after = this.#write(key, stored, merged);
-    const rivals = findMergeRivals(own, other);
+    const rivals = findMergeRivals(local, other);
     if (rivals.length > 0) this.#noteConflict(key, rivals, after);
     return true;
   }
 
-  /** M8: one clock that is far ahead must not move the clocks of all leaders for good. */
+  /**
+   * Moves the hybrid clock up to a stamp, unless that is more than `max-skew` ahead: one wrong clock must not move the
+   * clocks of all leaders for good. The change is applied in either case.
+   */
   #followStamp(stamp: number, origin: ActorId): void {
     if (stamp <= this.#totals.stamp) return;
     const aheadMs = Math.round(stamp / 1000 - this.#core.wall);
@@ -185,27 +206,31 @@ export class Ledger {
     else this.#core.rateLimited.trace('stamp-ignored', { origin: formatActor(origin), aheadMs });
   }
 
+  /** Stores a key with its computed value, and returns it in that form. A deleted key loses its row. */
   #write(key: string, before: StoredKey, changed: StoredKey): StoredKey {
-    const isSame =
+    const hasSameVersions =
       before.versions.length === changed.versions.length &&
-      before.versions.every((one, i) => sameDot(one, changed.versions[i]!));
-    const computed = changed.computed ?? (isSame ? before.computed : computeValue(this.#core, key, changed));
+      before.versions.every((version, i) => sameDot(version, changed.versions[i]!));
+    const computed =
+      changed.computed ?? (hasSameVersions ? before.computed : computeValue(this.#core, key, changed));
     const after = computed === undefined ? changed : { ...changed, computed };
+
     const isEmpty =
       after.versions.length === 0 &&
       (after.winner ?? after.resets) === undefined &&
       after.early === undefined;
     const row = isEmpty ? null : JSON.stringify(after);
     const replaced = this.#entry.set(rowNames.key + key, row);
-    this.#count(key, before, replaced, -1);
-    this.#count(key, after, row, 1);
+
+    this.#updateTotals(key, before, replaced, -1);
+    this.#updateTotals(key, after, row, 1);
     if (isUnfinished(before) !== isUnfinished(after))
       this.#entry.set(rowNames.unfinished + key, isUnfinished(after) ? '' : null);
     return after;
   }
 
   /** Adds a key to the totals, or takes it out. */
-  #count(key: string, stored: StoredKey, row: string | null, sign: 1 | -1): void {
+  #updateTotals(key: string, stored: StoredKey, row: string | null, sign: 1 | -1): void {
     const versions = serializeVersions(stored, row);
     if (versions === '') return;
     const totals = this.#totals;
@@ -243,7 +268,10 @@ function isUnfinished({ early, computed }: StoredKey): boolean {
   return early !== undefined || computed?.error !== undefined;
 }
 
-/** Runs Yjs or the user's handler, if the value of the key depends on them. */
+/**
+ * Runs Yjs or the user's handler, if the value of the key depends on them. The result is stored, but each region
+ * computes its own.
+ */
 function computeValue(core: MultiLeaderCore, key: string, stored: StoredKey): HandlerAnswer | undefined {
   const { tools, settings, traffic } = core;
   if (collectionsOf(stored).includes('text'))
@@ -256,10 +284,10 @@ function computeValue(core: MultiLeaderCore, key: string, stored: StoredKey): Ha
     time: wall,
   }));
   if (versions.length < 2) return undefined;
-  const answer = tools.handler(versions, key);
-  if (answer.isPostponed) return answer;
+  const result = tools.handler(versions, key);
+  if (result.isPostponed) return result;
   traffic.handlerCalls += 1;
-  if (answer.error !== undefined)
-    core.rateLimited.trace('handler-failed', { key: key.slice(0, 100), error: answer.error });
-  return answer;
+  if (result.error !== undefined)
+    core.rateLimited.trace('handler-failed', { key: key.slice(0, 100), error: result.error });
+  return result;
 }

@@ -1,3 +1,8 @@
+/**
+ * Buffers the next entry of a leader's log, so that the changes of one turn share it. After two puts of "cart", the
+ * entry has both changes, but the row `k/cart` only once, with its last value. `get` sees the buffered rows; the store
+ * sees none of them before `append`.
+ */
 import type { IdentifiedWrite } from '../../log/entry.ts';
 import type { Epoch } from '../../log/position.ts';
 import type { Assignment } from '../../store/write-plan.ts';
@@ -11,11 +16,11 @@ interface OpenRow extends Assignment {
   value: string | null;
 }
 
-/** The next entry of a leader's log. The store sees none of its rows before `append`. */
 export class OpenEntry {
   readonly #core: MultiLeaderCore;
   readonly #rows = new Map<string, OpenRow>();
   readonly #changes: Change[] = [];
+  /** The results of writes that have an idempotency key, by which a retry is recognised. */
   readonly #writes = new Map<string, IdentifiedWrite>();
   #chars = 0;
 
@@ -33,12 +38,12 @@ export class OpenEntry {
   }
 
   get(name: string): string | null {
-    return this.#open(name).value;
+    return this.#loadRow(name).value;
   }
 
   /** Returns the value that it replaces. */
   set(name: string, value: string | null): string | null {
-    const row = this.#open(name);
+    const row = this.#loadRow(name);
     const replaced = row.value;
     row.value = value;
     this.#chars += 2 * name.length + (replaced?.length ?? 0) + (value?.length ?? 0);
@@ -48,11 +53,11 @@ export class OpenEntry {
   add(change: Change, writes: readonly IdentifiedWrite[]): void {
     this.#changes.push(change);
     this.#chars += changeBytes(change);
-    for (const write of writes) this.#writes.set(nameWrite(write.client, write.seq), write);
+    for (const write of writes) this.#writes.set(idempotencyKey(write.client, write.seq), write);
   }
 
   findWrite(client: string, seq: number): IdentifiedWrite | undefined {
-    return this.#writes.get(nameWrite(client, seq));
+    return this.#writes.get(idempotencyKey(client, seq));
   }
 
   append(epoch: Epoch, totals: RegionTotals): void {
@@ -60,17 +65,21 @@ export class OpenEntry {
     const rows: Assignment[] = [];
     const unlogged: Assignment[] = [];
     for (const row of this.#rows.values()) {
-      // M14: only followers and rewinds need the keys' rows, which are two thirds of an entry.
-      if (row.old !== row.value) (isAlone && row.key.startsWith(rowNames.key) ? unlogged : rows).push(row);
+      if (row.old === row.value) continue;
+      // The rows of keys are two thirds of an entry, and only followers and rewinds need them there. The only node of a
+      // region never gets a follower, and never rewinds.
+      if (isAlone && row.key.startsWith(rowNames.key)) unlogged.push(row);
+      else rows.push(row);
     }
     store.state.assignUnlogged(unlogged);
+
     // `haveAround` expects the totals last.
     rows.push({ key: rowNames.totals, value: JSON.stringify(totals) });
     const body = bodyWithChanges(store.state.assign(rows), this.#changes);
     store.log.append({ epoch, wall, writes: [...this.#writes.values()], body });
   }
 
-  #open(name: string): OpenRow {
+  #loadRow(name: string): OpenRow {
     let row = this.#rows.get(name);
     if (row === undefined) {
       const old = readRow(this.#core.store.state, name);
@@ -81,6 +90,6 @@ export class OpenEntry {
   }
 }
 
-function nameWrite(client: string, seq: number): string {
+function idempotencyKey(client: string, seq: number): string {
   return `${seq}#${client.toWellFormed()}`;
 }

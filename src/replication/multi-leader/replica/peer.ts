@@ -1,3 +1,8 @@
+/**
+ * What a leader knows about the leader of another region, and the receiving end of the stream from it. The receiver
+ * chooses the stream's id, and the sender numbers its messages. If message 4 arrives while 3 is expected, one was lost:
+ * the receiver chooses a new id, which asks the sender to start again with all that the receiver lacks.
+ */
 import type { ActorId } from '../../causality/actor.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { VersionVector } from '../../causality/version-vector.ts';
@@ -5,29 +10,31 @@ import type { ChangeBatch, Have, StatePart, StreamProbe, StreamWish } from '../m
 import type { MultiLeaderCore } from './core.ts';
 import { ChangeSender } from './sender.ts';
 
+/** All keys of the peer, which it sends in parts if its log lacks the needed changes. */
 interface IncomingState extends Pick<StatePart, 'id' | 'parts' | 'have' | 'stamp'> {
   readonly rows: Map<string, string>;
   arrived: number;
 }
 
-/** One incarnation of the leader of another region, and the streams to and from it. */
+/** One incarnation of the peer. If the peer loses its memory, a new `PeerLeader` replaces this one. */
 export class PeerLeader {
   readonly node: NodeId;
   readonly region: string;
   readonly actor: ActorId;
   readonly incarnation: string;
   readonly sender: ChangeSender;
+  /** The changes that the peer has reported to have applied. */
   have: VersionVector = [];
   heardAtMs: number;
   isSuspected = false;
-  /** It should get a `have` at the end of this turn. */
+  /** The peer should be sent this leader's `have` at the end of this turn. */
   awaitsHave = true;
-  /** The origins for which it is asked in addition. */
+  /** The other leaders whose changes the peer is asked to forward, because their own link is broken. */
   origins: readonly ActorId[] = [];
   state: IncomingState | null = null;
   readonly #core: MultiLeaderCore;
   #stream: string;
-  /** From the first message of the stream that has arrived. */
+  /** The sender's id for its present numbering, from the first message of the stream that has arrived. */
   #start: number | null = null;
   #nextSeq = 0;
 
@@ -42,6 +49,7 @@ export class PeerLeader {
     this.#stream = core.drawId();
   }
 
+  /** The request for a stream, which goes with each `have` to the peer. */
   get wish(): StreamWish {
     const { incarnation, origins, state } = this;
     return {
@@ -64,16 +72,19 @@ export class PeerLeader {
   admit({ class: kind, place: sequence }: ChangeBatch | StreamProbe | StatePart): boolean {
     if (sequence?.stream !== this.#stream) return false;
     this.#start ??= sequence.start;
-    // After a second start, the numbers no longer tell a new message from a repeated one.
+    // A sender numbers from 0 again after it has forgotten this leader, or after a change of the settings. Then the
+    // numbers no longer tell a new message from a repeated one.
     if (sequence.start !== this.#start || sequence.seq > this.#nextSeq) {
       this.askAgain();
       return false;
     }
     if (sequence.seq < this.#nextSeq) return false;
+    // A probe only announces the next number.
     if (kind !== 'probe') this.#nextSeq += 1;
     return true;
   }
 
+  /** Takes the next part of the peer's whole state, and ignores a part that is out of order. */
   addPart({ id, part, parts, have, stamp, rows }: StatePart): void {
     if (part === 0 && this.state?.id !== id)
       this.state = { id, parts, have, stamp, rows: new Map(), arrived: 0 };

@@ -1,3 +1,8 @@
+/**
+ * Serves reads from a node's own rows, without asking other nodes. The conflict policy turns the stored versions of a
+ * key into values. If concurrent writes have left "Oslo" and "Lima", a get under `record` returns both, with a context
+ * for the next write. A scan returns one value for each key, the last one.
+ */
 import { assert } from '../../../lib/assert.ts';
 import { formatContext } from '../../causality/context.ts';
 import { zeroPosition } from '../../log/position.ts';
@@ -11,25 +16,27 @@ import { showKey } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { Ledger } from './ledger.ts';
 
-/** Answers a read from this node's own rows. `ledger` is null unless this node leads. */
+/** `ledger` is null unless this node leads. A leader's ledger buffers the writes of the current turn. */
 export function answerLocalRead(core: MultiLeaderCore, ledger: Ledger | null, op: ReadOp): Outcome {
   const { settings } = core;
   const { state } = core.store;
-  const answer = { type: 'ok', at: zeroPosition, copies: 1 } as const;
+  const reply = { type: 'ok', at: zeroPosition, copies: 1 } as const;
   if (op.kind === 'get') {
     const key = op.key.toWellFormed();
     const stored = ledger?.read(key).stored ?? readStoredKey(state, key);
     const newest = stored.winner ?? stored.versions.at(-1);
     return {
-      ...answer,
+      ...reply,
       ...(newest && { at: positionOfDot(newest) }),
       ...showWithContext(core, ledger, key, stored),
     };
   }
+
+  // The other reads go to the store, which must have the buffered writes first.
   ledger?.save();
   if (op.kind === 'scan-versions') {
     const { pairs, more } = state.read({ ...op, kind: 'scan' }) as Extract<Result, { kind: 'page' }>;
-    return { ...answer, at: state.applied(), result: { kind: 'version-page', rows: pairs, more } };
+    return { ...reply, at: state.applied(), result: { kind: 'version-page', rows: pairs, more } };
   }
   assert(readsState(op), 'a replica gets only operations of its mode');
   const result = answerRead(op, {
@@ -42,10 +49,13 @@ export function answerLocalRead(core: MultiLeaderCore, ledger: Ledger | null, op
       }
     },
   });
-  return { ...answer, result };
+  return { ...reply, result };
 }
 
-/** M5: a context goes only with an answer that shows all values, because the next write replaces what it covers. */
+/**
+ * The result for one key. It has a context only under a policy that shows all values, because the client's next write
+ * replaces all that the context covers.
+ */
 export function showWithContext(
   { settings, store, clusterId }: MultiLeaderCore,
   ledger: Ledger | null,
@@ -56,6 +66,7 @@ export function showWithContext(
   const result = { kind: 'siblings', values } as const;
   if (rowOfPolicy(settings.policy).showsAll !== true)
     return { result: values.length > 1 ? result : { kind: 'value', value: values[0] ?? null } };
-  const seen = contextOfKey({ stored, have: (ledger ?? readTotals(store.state)).have });
-  return { result, context: formatContext(key, { clusterId, seen, hidden: [] }) };
+
+  const seenVersions = contextOfKey({ stored, have: (ledger ?? readTotals(store.state)).have });
+  return { result, context: formatContext(key, { clusterId, seen: seenVersions, hidden: [] }) };
 }

@@ -4,7 +4,7 @@
  * The leaders send each other their writes, as *changes* (../README.md has the rules). A `put` at the leader of region A:
  *
  * 1. `request`: the gate gives it to the *ledger*, which makes all writes of a leader and buffers them for one log entry.
- * 2. `finishTurn`: the ledger saves that entry. The node commits it to disk, and the client gets its answer.
+ * 2. `finishTurn`: the ledger saves that entry. The node commits it to disk, and the client gets its reply.
  * 3. `appended`: the exchange sends the change to the leader of B, if B's `have` (a version vector) lacks it.
  * 4. `message`, at B's leader: its exchange applies the change through its own ledger, and B's followers copy that entry.
  */
@@ -64,17 +64,17 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
 
   status(): MultiLeaderStatus {
     const { inRegion, store, traffic, settings } = this.#core;
-    const own = inRegion.status();
+    const regionStatus = inRegion.status();
     const totals = readTotals(store.state);
     const peers = this.#exchange?.peers ?? [];
-    const { index } = own.base;
+    const { index } = regionStatus.base;
     if (this.#exchange !== null && this.#trimmed.index !== index)
       this.#trimmed = { index, have: haveAtIndex(store, index) };
     return {
-      ...own,
+      ...regionStatus,
       keys: totals.keys,
       pending: this.#gate.waitingWrites,
-      suspects: [...own.suspects, ...(this.#exchange?.suspects ?? [])].toSorted(compareNodes),
+      suspects: [...regionStatus.suspects, ...(this.#exchange?.suspects ?? [])].toSorted(compareNodes),
       totals,
       configuration: settings.number,
       trimmed: this.#trimmed.have,
@@ -103,10 +103,10 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     }
     // A switchover was holding writes back, and may have ended.
     if (wasHolding && input.type !== 'appended') this.#gate.serveWaiting(this.#exchange);
-    if (effects.some((one) => isTrace(one, 'rewound') || isTrace(one, 'snapshot-installed')))
+    if (effects.some((effect) => isTrace(effect, 'rewound') || isTrace(effect, 'snapshot-installed')))
       this.#salvage.noteRewind();
     // These events would report writes as lost, although they are salvaged.
-    return effects.filter((one) => !isTrace(one, 'discarded'));
+    return effects.filter((effect) => !isTrace(effect, 'discarded'));
   }
 
   /** Only a leader takes these. Under `detection=sync`, `prepare` asks whether a write would conflict; `prepared` answers. */
@@ -144,7 +144,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     return inRegion;
   }
 
-  /** The only node of a region needs no operator to lead it, not even on a new disk. */
+  /** The only node of a region promotes itself, even on a new disk. */
   #leadIfAlone(): readonly Effect[] {
     const { isAlone, store, now, wall } = this.#core;
     if (this.#exchange !== null || !isAlone || store.local.isFull()) return [];

@@ -1,3 +1,11 @@
+/**
+ * Streams to one other leader the changes that it lacks, in the order of the log, so that causes come first. The peer
+ * reports its `have` (the version vector of its applied changes) with a `wish` (its request for a stream). If it has
+ * {eu: 3}, the sender finds the log entry with eu's change 4 and sends from there, with about 1 MiB unconfirmed at most.
+ *
+ * If the log no longer has the needed changes, the sender sends all its keys (its *state*) instead, which the peer
+ * merges.
+ */
 import type { Entry } from '../../log/entry.ts';
 import type { Pair } from '../../store/read-answer.ts';
 import type { State } from '../../store/store.ts';
@@ -16,7 +24,7 @@ import type { StatePart, StreamSequence, StreamWish } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { PeerLeader } from './peer.ts';
 
-/** The most bytes that are sent and not yet applied. This also limits what the receiver holds back (M4). */
+/** The most bytes that are sent and not yet applied. This also limits what the receiver holds back. */
 const windowBytes = 1024 * 1024;
 const batchBytes = 128 * 1024;
 
@@ -25,17 +33,18 @@ interface OutgoingState extends Pick<StatePart, 'id' | 'have' | 'stamp'> {
   sent: number;
 }
 
-/** M2: sends one other leader the changes that it lacks, in the order of the log, so that causes come first. */
 export class ChangeSender {
   readonly #core: MultiLeaderCore;
   readonly #peer: PeerLeader;
   #wish: StreamWish | null = null;
+  /** The id of the present numbering of messages, and the next number. */
   #start = 0;
   #seq = 0;
-  /** The last entry that was looked at; null if it has to be found. */
+  /** The index of the last log entry that was looked at; null if it has to be found. */
   #cursor: number | null = null;
   /** The changes that the peer has, or that this stream brings it. */
   #sent: VersionVector = [];
+  /** The unconfirmed batches. One is confirmed when the peer's `have` includes `upTo`. */
   #inFlight: { readonly upTo: VersionVector; readonly bytes: number }[] = [];
   #state: OutgoingState | null = null;
 
@@ -65,6 +74,7 @@ export class ChangeSender {
     if (this.#inFlight.length > 0) this.#startStream();
   }
 
+  /** Announces the number of the next message, so that the peer notices if the last one was lost. */
   probe(): void {
     if (this.#wish !== null && (this.#inFlight.length > 0 || this.#state !== null))
       this.#core.send(this.#peer.node, {
@@ -73,7 +83,10 @@ export class ChangeSender {
       });
   }
 
-  /** Sends as much as the window allows. All entries must be committed. `fresh`: the last ones, if they are at hand. */
+  /**
+   * Sends as much as the window allows. All entries must be committed. `fresh` has the newest ones, if the caller has
+   * them.
+   */
   pump(fresh: readonly Entry[]): void {
     const { store, region } = this.#core;
     if (this.#wish === null || !this.#core.hasEdge(region, this.#peer.region)) return;
@@ -95,33 +108,38 @@ export class ChangeSender {
     if (this.#state !== null) this.#state.sent = this.#countArrived(this.#state);
   }
 
-  /** False: the log does not have the changes that the peer needs next. */
+  /** Sends from the log. False if the log does not have the changes that the peer needs next. */
   #sendLog(fresh: readonly Entry[]): boolean {
     const { log } = this.#core.store;
     if (this.#cursor === null || this.#cursor < log.base().index) this.#cursor = this.#findCursor();
     while (this.#cursor !== null && this.#cursor < log.last().index) {
-      if (this.#inFlight.reduce((sum, { bytes }) => sum + bytes, 0) >= windowBytes) return true;
-      const offset = this.#cursor + 1 - (fresh[0]?.at.index ?? Infinity);
-      if (!this.#sendBatch(offset >= 0 ? fresh.slice(offset) : readAfter(log, this.#cursor, 4 * batchBytes)))
-        return false;
+      const bytesInFlight = this.#inFlight.reduce((sum, { bytes }) => sum + bytes, 0);
+      if (bytesInFlight >= windowBytes) return true;
+      const offsetInFresh = this.#cursor + 1 - (fresh[0]?.at.index ?? Infinity);
+      const entries =
+        offsetInFresh >= 0 ? fresh.slice(offsetInFresh) : readAfter(log, this.#cursor, 4 * batchBytes);
+      if (!this.#sendBatch(entries)) return false;
     }
     return this.#cursor !== null;
   }
 
-  /** False: the next entry is a merge with changes that the peer needs. */
+  /** Sends the needed changes of the first entries. False if the first entry is a merge that has brought such changes. */
   #sendBatch(entries: readonly Entry[]): boolean {
     const before = this.#cursor;
     const changes: Change[] = [];
     let bytes = 0;
     for (const entry of entries) {
+      if (bytes >= batchBytes) break;
+      // The entry of a merge raises `have`, but does not contain the changes, so they cannot be sent from the log.
       const logged = changesIn(entry);
-      if (bytes >= batchBytes || (logged.length === 0 && this.#needsSome(haveAround(entry)?.after ?? [])))
-        break;
+      if (logged.length === 0 && this.#needsSome(haveAround(entry)?.after ?? [])) break;
+
       this.#cursor = entry.at.index;
       for (const change of logged) {
         if (!this.#needs(change.version)) continue;
         this.#sent = withDot(this.#sent, change.version);
-        // M3: a leader that the change has passed has it. With `loop-guard=off`, the exchange sends these changes itself.
+        // A leader that the change has passed through has it already. With `loop-guard=off`, the exchange sends it
+        // anyway.
         if (change.path.includes(this.#peer.actor)) continue;
         changes.push(change);
         bytes += changeBytes(change);
@@ -134,11 +152,12 @@ export class ChangeSender {
     return this.#cursor !== before;
   }
 
-  /** The last index up to which the peer needs nothing. Null: it needs changes that were trimmed. */
+  /** Finds by binary search the last index up to which the peer needs nothing. Null: it needs changes that were trimmed. */
   #findCursor(): number | null {
     const { store } = this.#core;
     const isBeyond = (index: number): boolean => this.#needsSome(haveAtIndex(store, index));
-    let [low, high] = [store.log.base().index, store.log.last().index];
+    let low = store.log.base().index;
+    let high = store.log.last().index;
     if (isBeyond(low)) return null;
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
@@ -148,6 +167,10 @@ export class ChangeSender {
     return low;
   }
 
+  /**
+   * Whether the peer lacks a change, and is to get it from this leader: by the topology, or because it has asked for
+   * that origin.
+   */
   #needs(dot: Dot): boolean {
     if (dot.actor === this.#peer.actor || covers(this.#sent, dot)) return false;
     return (
@@ -176,6 +199,7 @@ export class ChangeSender {
     }
   }
 
+  /** The number of parts of the state that the peer has confirmed. */
   #countArrived({ id }: OutgoingState): number {
     return this.#wish?.state?.id === id ? this.#wish.state.parts : 0;
   }

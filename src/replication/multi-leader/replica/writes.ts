@@ -1,3 +1,11 @@
+/**
+ * Carries out one write of a client at a leader: checks it, makes the change, and gives that to the ledger. A refused
+ * write changes nothing. A write replaces the versions that its *context* covers, which is normally all that the leader
+ * has.
+ *
+ * Under the policy `record`, the context is only what the client has read. If the key has "Oslo" and "Lima", and the
+ * client has read only "Oslo", its put of "Rome" leaves "Lima" and "Rome" as siblings.
+ */
 import { assert } from '../../../lib/assert.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { exceedsJsonBytes, utf8Bytes } from '../../../lib/text.ts';
@@ -32,9 +40,8 @@ import type { Ledger } from './ledger.ts';
 import { showWithContext } from './reads.ts';
 import { planEdit, planIncrement, type PlannedVersion } from './typed-writes.ts';
 
-const maxKeptBytes = 2 * maxVersionBytes;
+const maxStoredKeyBytes = 2 * maxVersionBytes;
 
-/** Carries out one write of a client at a leader. A refused write changes nothing. */
 export class LocalWrite {
   readonly #core: MultiLeaderCore;
   readonly #ledger: Ledger;
@@ -46,7 +53,10 @@ export class LocalWrite {
     this.#request = request;
   }
 
-  /** The answer, if the region has made this write before. Its dot is not kept. */
+  /**
+   * The reply to a retry of a write that this region has made. Other regions do not recognise the retry. The position of
+   * the write is not stored.
+   */
   findRepeated(): Outcome | null {
     const { client, seq } = this.#request;
     const result =
@@ -67,23 +77,29 @@ export class LocalWrite {
     return op.kind === 'del' ? this.#delete(targets) : this.#set(op, targets[0]!);
   }
 
+  /** Reads a key, and works out which of its versions the write replaces. */
   #readTarget(op: WriteOp, key: string): Target | Refusal {
     const { settings, clusterId } = this.#core;
-    const { client, context: text } = this.#request;
-    const own = this.#ledger.read(key);
-    const { stored } = own;
-    const all = contextOfKey(own);
-    const given = text === undefined ? { clusterId, seen: [] } : parseContext(key, text);
+    const { client, context: contextText } = this.#request;
+    const local = this.#ledger.read(key);
+    const { stored } = local;
+    const leaderContext = contextOfKey(local);
+    const given = contextText === undefined ? { clusterId, seen: [] } : parseContext(key, contextText);
     if (given?.clusterId !== clusterId)
       return refusalOf('unsupported', 'the context is not one of this key and this cluster');
-    const namesVersions =
-      rowOfPolicy(settings.policy).showsAll === true &&
-      ((op.kind === 'put' && (text ?? client) !== undefined) || (op.kind === 'del' && text !== undefined));
-    if (!namesVersions) return { key, stored, context: all };
-    // M5: the client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
-    const context = meetClocks(given.seen, all);
-    const unseen = stored.versions.filter((one) => !covers(context, one));
-    // M7: a sum includes the earlier increments of its origin, so a write cannot replace only those that it has read.
+
+    // A named client without a context has read nothing, so its put replaces nothing.
+    const hasContext = contextText !== undefined;
+    const saysWhatItRead =
+      op.kind === 'put' ? hasContext || client !== undefined : op.kind === 'del' && hasContext;
+    const usesClientContext = rowOfPolicy(settings.policy).showsAll === true && saysWhatItRead;
+    if (!usesClientContext) return { key, stored, context: leaderContext };
+
+    // The client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
+    const context = meetClocks(given.seen, leaderContext);
+    const unseen = stored.versions.filter((version) => !covers(context, version));
+    // With `detection=sync`, no write may leave a sibling. And a counter's sum includes the earlier increments of its
+    // origin, so a write cannot replace only those that it has read.
     if (unseen.some(({ type }) => settings.detectsAtWrite || type === 'counter'))
       return refusalOf('conflict', 'the key has a value that this session has not read');
     if (op.kind === 'put' && unseen.length >= maxSiblings)
@@ -91,7 +107,10 @@ export class LocalWrite {
     return { key, stored, context };
   }
 
-  /** M6: a write that loses by the wall clock would still replace the edits and increments that it has seen. */
+  /**
+   * Under `lww-wall`, a put or a deletion from a slow clock loses at once, but would still replace the edits and
+   * increments that it has seen. True for such a write, which must be refused.
+   */
   #losesToEdits(stored: StoredKey, { kind }: WriteOp): boolean {
     const { settings } = this.#core;
     const { winner, versions } = stored;
@@ -116,17 +135,17 @@ export class LocalWrite {
     const planned = this.#plan(op, stored);
     if ('code' in planned) return planned;
     const change = this.#makeChange(target, planned.content);
+
     // A merge can make a text too large, and its users must be able to shorten it.
-    if (
-      !(op.kind === 'edit' && op.edit.verb === 'erase' && stored.versions.length > 0) &&
-      this.#isTooLarge(change, stored)
-    )
+    const shortensText = op.kind === 'edit' && op.edit.verb === 'erase' && stored.versions.length > 0;
+    if (!shortensText && this.#isTooLarge(change, stored))
       return refusalOf(
         'too-large',
-        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value ${maxVersionBytes / 2 ** 20} MiB, and a set, a map or all siblings together ${maxKeptBytes / 2 ** 20} MiB`,
+        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value ${maxVersionBytes / 2 ** 20} MiB, and a set, a map or all siblings together ${maxStoredKeyBytes / 2 ** 20} MiB`,
       );
-    const after = this.#ledger.apply(change, stored, this.#identify(planned.result));
-    const answer = {
+
+    const after = this.#ledger.apply(change, stored, this.#recordForRetries(planned.result));
+    const reply = {
       type: 'ok',
       at: positionOfDot(change.version),
       copies: 1,
@@ -135,13 +154,15 @@ export class LocalWrite {
     if (op.kind === 'edit' || rowOfPolicy(this.#core.settings.policy).showsAll === true) {
       const shown = showWithContext(this.#core, this.#ledger, key, after);
       // An increment needs a key with one value, so its sum shows all that the context covers.
-      return { ...answer, ...shown, ...(op.kind === 'incr' && { result: planned.result }) };
+      return { ...reply, ...shown, ...(op.kind === 'incr' && { result: planned.result }) };
     }
-    if (op.kind === 'incr') return answer;
+    if (op.kind === 'incr') return reply;
+
+    // A put that has lost at once tells its client the value that stays.
     const isOverruled = after.winner !== undefined && !sameDot(after.winner, change.version);
     return isOverruled
-      ? { ...answer, result: { kind: 'siblings', values: showKey(after, this.#core.settings) } }
-      : answer;
+      ? { ...reply, result: { kind: 'siblings', values: showKey(after, this.#core.settings) } }
+      : reply;
   }
 
   #plan(op: Exclude<WriteOp, { kind: 'del' }>, stored: StoredKey): PlannedVersion | Refusal {
@@ -155,26 +176,23 @@ export class LocalWrite {
     const { value, field = '' } = change.version;
     if (exceedsJsonBytes(change.key, maxKeyBytes) || exceedsJsonBytes(field + (value ?? ''), maxVersionBytes))
       return true;
+
+    // A deletion, and a put that replaces all versions, cannot make the key grow beyond one value.
     if (value === null || (change.version.type === undefined && change.context === undefined)) return false;
-    return (
-      utf8Bytes(
-        serializeVersions(applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings)),
-      ) > maxKeptBytes
-    );
+    const after = applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings);
+    return utf8Bytes(serializeVersions(after)) > maxStoredKeyBytes;
   }
 
   #delete(targets: readonly Target[]): Outcome {
     const { settings, clusterId } = this.#core;
     const present = targets.filter(({ stored }) => showKey(stored, settings).length > 0);
     const result = { kind: 'count', count: present.length } as const;
-    let answer: Outcome = { type: 'ok', at: zeroPosition, copies: 1, result };
+    let reply: Outcome = { type: 'ok', at: zeroPosition, copies: 1, result };
     for (const target of present) {
       const change = this.#makeChange(target, { value: null });
-      const after = this.#ledger.apply(
-        change,
-        target.stored,
-        target === present.at(-1) ? this.#identify(result) : [],
-      );
+      const isLast = target === present.at(-1);
+      const after = this.#ledger.apply(change, target.stored, isLast ? this.#recordForRetries(result) : []);
+
       // The hidden part of a context tells the client that values are left.
       const context = formatContext(target.key, {
         clusterId,
@@ -182,7 +200,7 @@ export class LocalWrite {
         hidden: this.#ledger.have,
       });
       const leavesValues = targets.length === 1 && showKey(after, settings).length > 0;
-      answer = {
+      reply = {
         type: 'ok',
         at: positionOfDot(change.version),
         copies: 1,
@@ -190,7 +208,7 @@ export class LocalWrite {
         ...(leavesValues && { context }),
       };
     }
-    return answer;
+    return reply;
   }
 
   #makeChange({ key, stored, context }: Target, content: PlannedVersion['content']): Change {
@@ -209,7 +227,7 @@ export class LocalWrite {
     };
   }
 
-  #identify(result: Result): readonly IdentifiedWrite[] {
+  #recordForRetries(result: Result): readonly IdentifiedWrite[] {
     const { client, seq } = this.#request;
     return client === undefined || seq === undefined ? [] : [{ client, seq, result }];
   }

@@ -1,3 +1,8 @@
+/**
+ * Declares what a *mesh* (database servers that all take writes) adds to a snapshot of its status, and how tables and
+ * pictures show that. For example, a server that cannot apply a transaction of n2 gets the cell "n2" in the column
+ * HALTED AT.
+ */
 import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
@@ -12,7 +17,7 @@ import { noteIf } from '../../status/mode-picture.ts';
 const text = scalar('string');
 const numbers: ValueShape = { kind: 'record', of: scalar('number') };
 
-/** The fields of snapshots for database servers that all take writes, and their form in tables. */
+/** `unit` is what the engine's positions count, such as `byte` or `transaction`. */
 export function listMeshFields(unit: string): ModeFields {
   const formatLag = (behind: unknown): string =>
     unit === 'byte' ? describeBytes(Number(behind)) : String(behind);
@@ -74,10 +79,13 @@ export function listMeshFields(unit: string): ModeFields {
   };
 }
 
-/** Servers that keep revisions never halt, and they count only the conflicts that are still open. */
+/**
+ * The fields for servers that keep concurrent writes as revisions, as CouchDB does. They never halt, and they count only
+ * the conflicts that are still open.
+ */
 export function listRevisionMeshFields(unit: string): ModeFields {
   const { page, cluster, replica, ...usual } = listMeshFields(unit);
-  const changes: Readonly<Record<string, Partial<ReplicaField>>> = {
+  const overrides: Readonly<Record<string, Partial<ReplicaField>>> = {
     behind: { means: `the ${pluralOf(unit)} of which another node has a revision that this one lacks` },
     conflicts: {
       ...multiLeaderFields.replica.find(({ name }) => name === 'conflicts'),
@@ -92,7 +100,7 @@ export function listRevisionMeshFields(unit: string): ModeFields {
       ...replica.map((field) =>
         field.name === 'sources'
           ? { name: field.name, shape: field.shape }
-          : { ...field, ...changes[field.name] },
+          : { ...field, ...overrides[field.name] },
       ),
       { name: 'unsent', shape: scalar('number') },
     ],

@@ -1,3 +1,8 @@
+/**
+ * Lists the health problems of a *mesh*: database servers that all take writes, and copy from each other (their
+ * *sources*). If n1 cannot apply an insert of n2 because it has the same key, the finding is that n1 has "halted at a
+ * transaction from n2", with the advice to run `skip n1`.
+ */
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { listDivergedFindings, type ComparedData } from '../../status/comparisons.ts';
@@ -16,12 +21,20 @@ export function listMeshFindings(round: MeshRound, data: ComparedData): readonly
   for (const { id, status } of answered) {
     const halted = status.sources.find(({ halt }) => halt !== null);
     if (halted === undefined) continue;
-    // One conflict halts several nodes, and all findings share one line.
-    const news = `halted at a transaction from ${halted.node}`;
-    const text = found.length === 0 ? `${news}: ${halted.halt}` : news;
+    // One conflict halts several nodes, and all findings share one line, so only the first has the engine's error.
+    const problem = `halted at a transaction from ${halted.node}`;
+    const text = found.length === 0 ? `${problem}: ${halted.halt}` : problem;
     const next = halted.needsSkip === false ? null : encodeAdvice('skip', [id]);
-    found.push({ level: 'bad', node: id, text, brief: `${id} ${news}`, next, manualFix: halted.manualFix });
+    found.push({
+      level: 'bad',
+      node: id,
+      text,
+      brief: `${id} ${problem}`,
+      next,
+      manualFix: halted.manualFix,
+    });
   }
+
   found.push(...listDivergedFindings(data, contents === 'diverged' ? difference : null));
   for (const { name } of round.regions.filter(({ offline }) => offline)) {
     const next = encodeAdvice('online', [name]);
@@ -48,13 +61,15 @@ export function findMeshMissing(round: MeshRound): string | null {
   const { members, answered, regions } = round;
   const silent = members.filter((member) => !answered.some(({ id }) => id === member));
   if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
+
+  // Each online node must be set up to copy from each source that the topology gives it, and must hear that source.
   const online = regions.filter(({ offline }) => !offline);
   for (const node of answered.filter(({ id }) => online.some(({ name }) => name === id))) {
-    const unset = online.find(
+    const unconfigured = online.find(
       ({ name, sendsTo }) =>
-        sendsTo.includes(node.id) && !node.status.sources.some((one) => one.node === name),
+        sendsTo.includes(node.id) && !node.status.sources.some((configured) => configured.node === name),
     );
-    const source = unset?.name ?? listUnheard(node, round)[0];
+    const source = unconfigured?.name ?? listUnheard(node, round)[0];
     if (source !== undefined) return `waiting for ${node.id} to hear ${source}`;
   }
   return null;

@@ -8,23 +8,25 @@ import { formatDistance } from '../../status/distance.ts';
 import type { HealthNote, SeenNode } from '../../status/observer.ts';
 import type { MeshStatus } from './status.ts';
 
-interface Known {
+/** What `dump` saves. */
+interface RememberedLosses {
   /** The nodes that took concurrent writes: see `noteConcurrentWrites`. */
   apart?: readonly NodeId[];
+  /** The writes that were lost with wiped disks, in the engine's unit. */
   wiped: number;
+  /** The updates of missing rows. It is the largest count of one node, because several nodes may skip the same update. */
   skipped: number;
 }
 
+/** A *mesh* is a cluster of database servers that all take writes. */
 export class MeshLosses {
   readonly #unit: string;
   /** The disk with which each node last answered, and how much of it no other node turned out to have. */
   readonly #disks = new Map<NodeId, { readonly disk: DiskId; sole: number }>();
-  /** The last answer of each node. */
-  readonly #heard = new Map<NodeId, MeshStatus>();
+  readonly #lastStatuses = new Map<NodeId, MeshStatus>();
   /** The digest that all nodes last had in common. */
   #commonDigest: string | null = null;
-  /** `skipped` is the largest count of one node, because several nodes may skip the same update. */
-  #known: Known = { wiped: 0, skipped: 0 };
+  #remembered: RememberedLosses = { wiped: 0, skipped: 0 };
 
   constructor(unit: string) {
     this.#unit = unit;
@@ -36,10 +38,10 @@ export class MeshLosses {
    * both must have changed since all nodes were equal.
    */
   noteConcurrentWrites(nodes: readonly SeenNode<MeshStatus>[], lagging: readonly (NodeId | null)[]): void {
-    for (const { id, replicas } of nodes) if (replicas !== null) this.#heard.set(id, replicas[0]!);
+    for (const { id, replicas } of nodes) if (replicas !== null) this.#lastStatuses.set(id, replicas[0]!);
     const isBehind = (node: NodeId, origin: NodeId): boolean =>
       node !== origin &&
-      (this.#heard.get(node)?.applied[origin] ?? 0) < (this.#heard.get(origin)?.written ?? 0);
+      (this.#lastStatuses.get(node)?.applied[origin] ?? 0) < (this.#lastStatuses.get(origin)?.written ?? 0);
 
     // Equal digests alone are not enough: both sides of a cut may have made the same update.
     const [digest = null, ...others] = nodes.map(({ replicas }) => replicas?.[0]!.digest ?? null);
@@ -49,19 +51,20 @@ export class MeshLosses {
 
     const mayHaveWritten = (node: NodeId): boolean =>
       this.#unit !== 'byte' ||
-      (this.#commonDigest !== null && this.#heard.get(node)?.digest !== this.#commonDigest);
+      (this.#commonDigest !== null && this.#lastStatuses.get(node)?.digest !== this.#commonDigest);
     const lacks = (node: NodeId, origin: NodeId): boolean => isBehind(node, origin) && mayHaveWritten(origin);
 
-    const apart = new Set(this.#known.apart);
+    const apart = new Set(this.#remembered.apart);
     for (const { id, state } of nodes) {
       if (state === 'running' && !lagging.includes(id)) continue;
       for (const { id: other, replicas } of nodes)
         if (other !== id && replicas !== null && lacks(id, other) && lacks(other, id))
           apart.add(id).add(other);
     }
-    this.#known.apart = [...apart].toSorted(compareNodes);
+    this.#remembered.apart = [...apart].toSorted(compareNodes);
   }
 
+  /** `soleCopies` has, for each node, how much of its data no other running node has. */
   report(
     nodes: readonly SeenNode<MeshStatus>[],
     soleCopies: Readonly<Record<NodeId, number>>,
@@ -74,12 +77,12 @@ export class MeshLosses {
         if (last !== undefined && silent.length === 1) last.sole = soleCopies[id] ?? last.sole;
         continue;
       }
-      if (last !== undefined && last.disk !== disk) this.#known.wiped += last.sole;
+      if (last !== undefined && last.disk !== disk) this.#remembered.wiped += last.sole;
       this.#disks.set(id, { disk, sole: 0 });
-      this.#known.skipped = Math.max(this.#known.skipped, replicas[0]!.skippedUpdates ?? 0);
+      this.#remembered.skipped = Math.max(this.#remembered.skipped, replicas[0]!.skippedUpdates ?? 0);
     }
 
-    const { wiped, skipped, apart = [] } = this.#known;
+    const { wiped, skipped, apart = [] } = this.#remembered;
     const notes: HealthNote[] = [];
     if (wiped > 0)
       notes.push({
@@ -103,17 +106,17 @@ export class MeshLosses {
   }
 
   dump(): unknown {
-    return this.#known;
+    return this.#remembered;
   }
 
   load(dumped: unknown): void {
-    this.#known = dumped as Known;
+    this.#remembered = dumped as RememberedLosses;
   }
 
   forget(): void {
     this.#disks.clear();
-    this.#heard.clear();
+    this.#lastStatuses.clear();
     this.#commonDigest = null;
-    this.#known = { wiped: 0, skipped: 0 };
+    this.#remembered = { wiped: 0, skipped: 0 };
   }
 }

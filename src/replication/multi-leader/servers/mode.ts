@@ -1,3 +1,8 @@
+/**
+ * The multi-leader mode on real database servers: a *mesh*, in which every server takes writes and copies those of
+ * others. An engine passes the facts in which it differs, and gets the mode's options, operations and status. CouchDB,
+ * for example, sets `keepsRevisions`, and so gets siblings, contexts and the option `offline`.
+ */
 import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
 import type { Op } from '../../requests/request.ts';
 import { multiLeader } from '../mode.ts';
@@ -7,7 +12,6 @@ import type { MeshRules } from './round.ts';
 import type { MeshStatus } from './status.ts';
 import { findTopologyMistake, meshOfflineOption, meshTopologyOption } from './topology.ts';
 
-/** The facts in which real engines with several leaders differ. */
 export interface MeshEngineFacts
   extends MeshRules, Partial<Pick<ModeDescriptor, 'findOptionsMistake' | 'listWarnings'>> {
   readonly summary: string;
@@ -16,7 +20,6 @@ export interface MeshEngineFacts
   readonly operations: readonly Op['kind'][];
 }
 
-/** The mode `multi-leader` on a real engine. */
 export function defineMeshEngineMode(facts: MeshEngineFacts): ModeDescriptor<MeshStatus> {
   const { minority, majority } = multiLeader.roles;
   const { keepsRevisions = false } = facts;

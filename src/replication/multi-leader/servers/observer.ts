@@ -1,3 +1,9 @@
+/**
+ * Turns the statuses of a *mesh* (database servers that all take writes) into the report that `replab status` shows.
+ * Each server has a position in the writes of each *origin*, the server that made them. If n1 has written 10
+ * transactions and n2 has applied 7 of them, n2 is 3 behind. If all positions are equal and two digests differ, the data
+ * have diverged.
+ */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -56,13 +62,13 @@ const uncountedOverwrites: HealthNote = {
   isRoutine: true,
 };
 
-/** Judges database servers by the position that each has of each origin, and by their digests. */
 export class MeshObserver implements Observer<MeshStatus> {
   readonly #cluster: ObservedCluster;
   readonly #rules: MeshRules;
   readonly #progress: RevisionProgress | null;
-  #contents: readonly string[] = [];
-  /** The points of `sampleMesh` hold only within their round. */
+  /** Of the last two rounds of probes, the newest first. */
+  #fingerprints: readonly string[] = [];
+  /** Keeps no history, because digests of servers can be compared only within one round. */
   readonly #comparisons = new Comparisons(0);
   readonly #copies: SoleCopies<MeshNode>;
   readonly #losses: MeshLosses;
@@ -87,15 +93,15 @@ export class MeshObserver implements Observer<MeshStatus> {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     this.#awaitsRound = false;
     this.#comparisons.note(answers);
-    this.#contents = [describeContents(answered), ...this.#contents.slice(0, 1)];
+    this.#fingerprints = [fingerprintNodes(answered), ...this.#fingerprints.slice(0, 1)];
   }
 
   isMoving(): boolean {
-    return this.#contents[0] !== this.#contents[1];
+    return this.#fingerprints[0] !== this.#fingerprints[1];
   }
 
   forget(): void {
-    this.#contents = [];
+    this.#fingerprints = [];
     this.#awaitsRound = true;
     this.#losses.forget();
     this.#copies.forget();
@@ -113,22 +119,15 @@ export class MeshObserver implements Observer<MeshStatus> {
     const round = readMeshRound(this.#rules, options, members, this.#progress?.measure(answered) ?? answered);
     const { regions, origins, unit } = round;
     const data = this.#comparisons.compare(nodes, null, sampleMesh(round, countWrites(round)), nowMs);
+
     // The revisions of a server are not known until it has read its data.
     const isKnown = round.answered.every(({ backlog }) => backlog?.unsent !== null);
     const copies = this.#copies.report(
       members,
       new Map(isKnown ? round.answered.map((node) => [node.id, node]) : []),
     );
-    const conflicts: ConflictReport = {
-      handling: round.keepsRevisions === true ? 'keep' : 'overwrite',
-      policy: null,
-      found: Object.fromEntries(
-        answered.flatMap(({ id, status }) =>
-          status.held ? [[id, status.conflicts?.['siblings'] ?? 0]] : [],
-        ),
-      ),
-      lostAtLeast: round.keepsRevisions === true ? 0 : null,
-    };
+
+    const conflicts = reportConflicts(round, answered);
     const replicas = Object.fromEntries(
       round.answered.map((node) => [node.id, reportServer(node, round, copies.missingAtLeast)]),
     );
@@ -139,12 +138,15 @@ export class MeshObserver implements Observer<MeshStatus> {
         nodes,
         lagging.map(({ node }) => node),
       );
+
     const findings = [...judged.findings, ...lagging];
     const shard: ShardReport = { ...judged, findings, soleCopies: copies.soleCopies, conflicts, replicas };
+
+    // Servers with revisions replicate only one database.
     const held = answered.flatMap(({ status }) => status.held ?? []);
-    const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
+    const unreplicated = [...new Set(held.flatMap((revisions) => revisions.unreplicated))].toSorted();
     const scope = held[0] && { database: held[0].database, unreplicated };
-    const text = `only the database ${scope?.database} replicates and is compared, not ${someOf(unreplicated)}`;
+    const unreplicatedNote = `only the database ${scope?.database} replicates and is compared, not ${someOf(unreplicated)}`;
     const siblings = Math.max(0, ...Object.values(conflicts.found));
     return {
       cluster: { regions, origins, unit, ...scope } satisfies MeshReport,
@@ -155,12 +157,22 @@ export class MeshObserver implements Observer<MeshStatus> {
         ...this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies),
         ...copies.notes,
         ...(conflicts.handling === 'overwrite' ? [uncountedOverwrites] : []),
-        ...(unreplicated.length === 0 ? [] : [{ text }]),
+        ...(unreplicated.length === 0 ? [] : [{ text: unreplicatedNote }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
       ],
       shards: [shard],
     };
   }
+}
+
+/** Servers with revisions keep concurrent writes. The others overwrite them, and do not count how many. */
+function reportConflicts({ keepsRevisions }: MeshRound, answered: readonly MeshNode[]): ConflictReport {
+  const found: Record<NodeId, number> = {};
+  for (const { id, status } of answered) {
+    if (status.held) found[id] = status.conflicts?.['siblings'] ?? 0;
+  }
+  if (keepsRevisions === true) return { handling: 'keep', policy: null, found, lostAtLeast: 0 };
+  return { handling: 'overwrite', policy: null, found, lostAtLeast: null };
 }
 
 /** Null if positions are bytes, which say nothing about the number of writes. */
@@ -175,19 +187,19 @@ function reportMesh(round: MeshRound, data: ComparedData): Omit<ShardReport, 're
   const { members, answered } = round;
   const { contents, ...found } = compareMesh(round);
   const writers = answered.map(({ id }) => id);
-  const isComplete = answered.length === members.length;
   const minority = Math.floor((members.length - 1) / 2);
   const held = answered[0]?.status.held;
   const scope = held === undefined ? '' : ` in the database ${held.database}`;
-  const hasDiverged = contents === 'diverged' || data.hasDiverged;
+  let agreement = answered.length === members.length ? contents : 'unknown';
+  if (contents === 'diverged' || data.hasDiverged) agreement = 'diverged';
   return {
     summary: `${count(writers.length, 'leader')}; ${found.difference || `all nodes have the same data${scope}`}`,
     findings: listMeshFindings(round, data),
     missing: findMeshMissing(round),
-    contents: hasDiverged ? 'diverged' : isComplete ? contents : 'unknown',
+    contents: agreement,
     compared: data.compared,
     ...found,
-    fingerprint: describeContents(answered),
+    fingerprint: fingerprintNodes(answered),
     writers,
     lastWriter: null,
     writes: countWrites(round),
@@ -224,13 +236,13 @@ function reportServer(
       const { manualFix: _, ...shown } = source;
       return shown;
     }),
-    conflicts: conflicts === null ? null : Object.values(conflicts).reduce((sum, one) => sum + one, 0),
+    conflicts: conflicts === null ? null : Object.values(conflicts).reduce((sum, found) => sum + found, 0),
     conflictKinds: conflicts,
     digest,
   };
 }
 
-function describeContents(answered: readonly MeshNode[]): string {
+function fingerprintNodes(answered: readonly MeshNode[]): string {
   return answered
     .map(
       (node) => `${node.id} ${formatHash(hash48(JSON.stringify([readPositions(node), node.status.digest])))}`,

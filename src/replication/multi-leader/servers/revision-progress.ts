@@ -1,9 +1,17 @@
+/**
+ * Derives replication positions for servers that keep a tree of revisions for each key, as CouchDB does. Their own
+ * checkpoints would not do: they lag, they cover only direct sources, and they can outlive the data of a disk.
+ *
+ * So positions come from the data. Suppose that n1 has stored 10 writes, and n2 lacks two of n1's revisions. Once n2 has
+ * those two, by whatever path, it has reached n1's position 10, even if n1 has written more in the meantime.
+ */
 import type { NodeId } from '../../node-id.ts';
 import type { MeshNode } from './round.ts';
 import type { HeldRevisions, MeshStatus } from './status.ts';
 
 type KeyRevisions = readonly (readonly [key: string, revs: readonly string[]])[];
 
+/** How far one node has come in the writes of another one. */
 interface PairProgress {
   readonly applied: number;
   /** The revisions that the node lacked when the other one stood at `written`. */
@@ -12,64 +20,67 @@ interface PairProgress {
 
 /** A node's counts of keys; null while a node has yet to check its data. */
 export interface RevisionBacklog {
-  /** The keys of which it lacks a revision that another node has. */
+  /** The keys of which another responding node has a revision that is neither a leaf nor an ancestor here. */
   readonly behind: number | null;
   /** The keys of which it has a revision that no other node has. */
   readonly unsent: number | null;
 }
 
-/**
- * Gives positions to servers that keep revisions, from their data alone. Their own checkpoints would not do: they lag,
- * they cover only direct sources, and they can outlive the data of a disk.
- */
 export class RevisionProgress {
+  /** For each node, its progress in the writes of each other node. */
   readonly #pairs = new Map<NodeId, ReadonlyMap<NodeId, PairProgress>>();
   /** The last answer of each node that had read its data. */
-  readonly #heard = new Map<NodeId, MeshStatus>();
+  readonly #lastStatuses = new Map<NodeId, MeshStatus>();
 
-  /** Takes the answers of a round. */
+  /** Takes the responses to a round of probes, and returns them with their positions (`applied`) and backlogs. */
   measure(answered: readonly MeshNode[]): readonly MeshNode[] {
     for (const node of answered) this.#noteAnswer(node);
-    const isKnown = answered.every(({ status }) => status.digest !== null);
-    return answered.map(({ id, status }) => {
-      const others = answered.filter((other) => other.id !== id);
-      const known = this.#pairs.get(id) ?? new Map<NodeId, PairProgress>();
-      const pairs = new Map(Array.from(known, ([origin, one]) => [origin, { ...one, awaited: null }]));
-      const next = new Map<NodeId, PairProgress>(pairs);
-      const lacked = new Set<string>();
-      for (const other of isKnown ? others : []) {
-        const revisions = listLacking([status], listOffered(other.status, [status]));
-        for (const [key] of revisions) lacked.add(key);
-        next.set(other.id, advance(known.get(other.id), status, other.status.written, revisions));
-      }
-      this.#pairs.set(id, next);
-      const statuses = others.map((other) => other.status);
-      const backlog = isKnown
-        ? { behind: lacked.size, unsent: countSoleKeys(status, statuses) }
-        : { behind: null, unsent: null };
-      const valid = status.digest === null ? [] : [...next];
-      const applied = Object.fromEntries(valid.map(([origin, one]) => [origin, one.applied]));
-      return { id, status: { ...status, applied }, backlog };
-    });
+    return answered.map((node) => this.#measureNode(node, answered));
+  }
+
+  #measureNode({ id, status }: MeshNode, answered: readonly MeshNode[]): MeshNode {
+    const others = answered.filter((other) => other.id !== id);
+    const allHaveDigests = answered.every((node) => node.status.digest !== null);
+
+    // A pair that cannot be compared in this round keeps its position, but no longer awaits revisions.
+    const before = this.#pairs.get(id) ?? new Map<NodeId, PairProgress>();
+    const after = new Map<NodeId, PairProgress>();
+    for (const [origin, { applied }] of before) after.set(origin, { applied, awaited: null });
+
+    const lackedKeys = new Set<string>();
+    for (const other of allHaveDigests ? others : []) {
+      const revisions = listLacking([status], listLeaves(other.status, [status]));
+      for (const [key] of revisions) lackedKeys.add(key);
+      after.set(other.id, advance(before.get(other.id), status, other.status.written, revisions));
+    }
+    this.#pairs.set(id, after);
+
+    const statuses = others.map((other) => other.status);
+    const backlog = allHaveDigests
+      ? { behind: lackedKeys.size, unsent: countSoleKeys(status, statuses) }
+      : { behind: null, unsent: null };
+    const valid = status.digest === null ? [] : [...after];
+    const applied = Object.fromEntries(valid.map(([origin, progress]) => [origin, progress.applied]));
+    return { id, status: { ...status, applied }, backlog };
   }
 
   forget(): void {
     this.#pairs.clear();
-    this.#heard.clear();
+    this.#lastStatuses.clear();
   }
 
   /** A node may return with another disk. Its positions stay valid only if it still has the revisions that it had. */
   #noteAnswer({ id, status }: MeshNode): void {
     if (status.digest === null) return;
-    const last = this.#heard.get(id);
+    const last = this.#lastStatuses.get(id);
     if (last !== undefined && countSoleKeys(last, [status]) > 0) this.#pairs.delete(id);
-    this.#heard.set(id, status);
+    this.#lastStatuses.set(id, status);
   }
 }
 
 /** The keys of which a node has a revision that none of the others has. */
-export function countSoleKeys(own: MeshStatus, others: readonly MeshStatus[]): number {
-  return listLacking(others, listOffered(own, others)).length;
+export function countSoleKeys(status: MeshStatus, others: readonly MeshStatus[]): number {
+  return listLacking(others, listLeaves(status, others)).length;
 }
 
 /** The position moves when the awaited revisions have arrived. So it also moves while new writes never stop. */
@@ -80,16 +91,18 @@ function advance(
   revisions: KeyRevisions,
 ): PairProgress {
   if (revisions.length === 0) return { applied: written, awaited: null };
-  const waits = awaited !== null && listLacking([holder], awaited.revisions).length > 0;
+  const isStillWaiting = awaited !== null && listLacking([holder], awaited.revisions).length > 0;
+  const reached = isStillWaiting ? applied : (awaited?.written ?? applied);
+  // The node lacks something, so it cannot be at the other one's newest position.
   return {
-    applied: Math.min(written - 1, waits ? applied : (awaited?.written ?? applied)),
-    awaited: waits ? awaited : { written, revisions },
+    applied: Math.min(written - 1, reached),
+    awaited: isStillWaiting ? awaited : { written, revisions },
   };
 }
 
-/** The leaves of a node. Equal digests spare the walk. */
-function listOffered({ digest, held }: MeshStatus, holders: readonly MeshStatus[]): KeyRevisions {
-  return holders.some((one) => one.digest === digest)
+/** The newest revisions of each key at a node; none if one of the holders has the same digest, and so lacks nothing. */
+function listLeaves({ digest, held }: MeshStatus, holders: readonly MeshStatus[]): KeyRevisions {
+  return holders.some((holder) => holder.digest === digest)
     ? []
     : Array.from(held!.keys, ([key, { revs }]) => [key, revs]);
 }

@@ -1,3 +1,9 @@
+/**
+ * Compares the servers of a *mesh* (database servers that all take writes) in one round of status probes. Each server
+ * has a position in the writes of each *origin*, the server that made them. A server is behind by the sum of its
+ * distances to the highest known positions: with {n1: 7, n3: 4} against {n1: 10, n3: 5}, by 4. The data have diverged
+ * only if all servers have the same positions, and two digests differ.
+ */
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { type Agreement, type NodeDifference, differAt } from '../../status/observer.ts';
@@ -22,7 +28,10 @@ export interface MeshRules {
 export interface MeshNode {
   readonly id: NodeId;
   readonly status: MeshStatus;
-  /** With `keepsRevisions`, the distance of positions would count a write once for each node that has it. */
+  /**
+   * With `keepsRevisions`, the lag counted in keys. The distance of positions would count a write once for each node
+   * that has it.
+   */
   readonly backlog?: RevisionBacklog;
 }
 
@@ -42,29 +51,32 @@ export function readMeshRound(
   members: readonly NodeId[],
   answered: readonly MeshNode[],
 ): MeshRound {
-  const answers = (node: NodeId): boolean => answered.some(({ id }) => id === node);
+  const responds = (node: NodeId): boolean => answered.some(({ id }) => id === node);
   const edges = listMeshEdges(options, members);
   const offline = listOfflineNodes(options);
   const working = edges.filter(({ from, to }) =>
-    [from, to].every((id) => answers(id) && !offline.includes(id)),
+    [from, to].every((id) => responds(id) && !offline.includes(id)),
   );
   const regions = members.map((name) => {
     const reached = findReached(working, name);
     return {
       name,
       nodes: [name],
-      leader: answers(name) ? name : null,
+      leader: responds(name) ? name : null,
       offline: offline.includes(name),
       sendsTo: edges.flatMap(({ from, to }) => (from === name ? [to] : [])),
       reaches: members.filter((other) => other !== name && reached.has(other)),
     };
   });
-  const origins = listOrigins(answered)
-    .filter((origin) => (rules.sendsOnlyOwn ?? rules.keepsRevisions) !== true || answers(origin))
-    .map(
-      (origin) => [origin, Math.max(...answered.map((node) => readPositions(node)[origin] ?? 0))] as const,
-    );
-  return { ...rules, members, answered, regions, origins: Object.fromEntries(origins) };
+
+  // With these engines, the position of a silent origin is no goal that the others could be expected to reach.
+  const needsOrigin = (rules.sendsOnlyOwn ?? rules.keepsRevisions) === true;
+  const origins: Record<NodeId, number> = {};
+  for (const origin of listOrigins(answered)) {
+    if (needsOrigin && !responds(origin)) continue;
+    origins[origin] = Math.max(...answered.map((node) => readPositions(node)[origin] ?? 0));
+  }
+  return { ...rules, members, answered, regions, origins };
 }
 
 function listOrigins(answered: readonly MeshNode[]): readonly NodeId[] {
@@ -89,15 +101,15 @@ export function measureLack(
 }
 
 /** How much of a node's data none of the others has. */
-export function measureSole(own: MeshNode, others: readonly MeshNode[]): number {
-  if (own.status.held !== undefined)
+export function measureSole(node: MeshNode, others: readonly MeshNode[]): number {
+  if (node.status.held !== undefined)
     return countSoleKeys(
-      own.status,
+      node.status,
       others.map(({ status }) => status),
     );
   let sole = 0;
-  for (const [origin, position] of Object.entries(readPositions(own))) {
-    // An origin has all its own writes, also if it was asked before `own` was.
+  for (const [origin, position] of Object.entries(readPositions(node))) {
+    // An origin has all its own writes, also if it was asked before `node` was.
     if (others.some(({ id }) => id === origin)) continue;
     const copied = Math.max(0, ...others.map((other) => readPositions(other)[origin] ?? 0));
     sole += Math.max(0, position - copied);
@@ -125,12 +137,15 @@ export function compareMesh({
     const lacks = countBehind(node, origins) ?? 0;
     if (lacks > 0) return { contents: 'behind', ...differAt(node.id, `lacks ${count(lacks, unit)}${why}`) };
   }
+
   const unread = answered.find(({ status }) => status.digest === null);
   if (unread !== undefined)
     return { contents: 'unknown', ...differAt(unread.id, 'has yet to check its data') };
   const [first] = answered;
   const other = answered.find(({ status }) => status.digest !== first!.status.digest);
   if (other === undefined) return { contents: 'equal', difference: '' };
+
+  // Different digests are no divergence while the servers have different writes of some origin.
   const both = (clause: string): NodeDifference => differAt(first!.id, `and ${other.id} ${clause}`);
   const uneven = listOrigins(answered).find(
     (origin) => new Set(answered.map((node) => readPositions(node)[origin] ?? 0)).size > 1,
@@ -141,8 +156,9 @@ export function compareMesh({
 }
 
 /**
- * The servers that lack nothing. Equal digests always count. Different ones count only if all servers have the same
- * writes, so in other rounds each digest is a point of its own.
+ * The digests of the servers that lack nothing, for the search for a divergence, which compares samples with the same
+ * `point`. Different digests are a divergence only if all servers have the same writes. Otherwise each digest is its own
+ * point, so that only equal ones meet.
  */
 export function sampleMesh(round: MeshRound, at: number | null): RoundSamples {
   const haveSameWrites = compareMesh(round).contents === 'diverged';

@@ -2,13 +2,16 @@ import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
 /**
- * The status of one database server that takes writes and copies those of others. It must not change while nothing
- * happens, because the digest is computed only then. `stopped` stays null at a halt: the server still serves clients.
+ * The status of one server of a *mesh*: database servers that all take writes, and copy those of others. The status must
+ * not change while nothing happens, because the digest is computed only then. `stopped` stays null when replication
+ * halts, because the server still serves clients.
  */
 export interface MeshStatus extends ReplicaStatus {
   /** The position of its own writes, in the unit of the engine. It may also grow for other reasons. */
   readonly written: number;
-  /** For each other origin, the `written` up to which reads here show its writes. A missing origin counts as 0. */
+  /**
+   * For each other server, the `written` up to which reads here show that server's writes. A missing server counts as 0.
+   */
   readonly applied: Readonly<Record<NodeId, number>>;
   /** The nodes from which it is set up to copy. */
   readonly sources: readonly MeshSource[];
@@ -20,7 +23,10 @@ export interface MeshStatus extends ReplicaStatus {
   readonly dataVersion?: string;
   /** A hash of all data; null if it is not known. The host of the server fills it in. */
   readonly digest: string | null;
-  /** For an engine with `keepsRevisions`. Its `written` counts all that it stores, and the observer finds `applied`. */
+  /**
+   * Only for an engine that keeps revisions, as CouchDB does. There `written` counts all that the server stores, and the
+   * observer derives `applied` from the revisions.
+   */
   readonly held?: HeldRevisions;
 }
 
@@ -29,13 +35,14 @@ export interface HeldRevisions {
   readonly database: string;
   /** The other databases of this server. */
   readonly unreplicated: readonly string[];
-  /** For each key, the ids of its leaves and of their ancestors. */
+  /** For each key, the ids of its newest revisions (`revs`), and of their ancestors (`replaces`). */
   readonly keys: ReadonlyMap<
     string,
     { readonly revs: readonly string[]; readonly replaces: readonly string[] }
   >;
 }
 
+/** A server from which this one copies. */
 export interface MeshSource {
   readonly node: NodeId;
   /** The connection works. The engine must notice a silence within about `election-timeout`. */
@@ -44,5 +51,6 @@ export interface MeshSource {
   readonly halt: string | null;
   /** False if `manualFix` names a better remedy than `skip`. */
   readonly needsSkip?: boolean;
+  /** Advice for the user on how to end the halt. */
   readonly manualFix?: string | undefined;
 }

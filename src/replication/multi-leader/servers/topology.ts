@@ -1,3 +1,7 @@
+/**
+ * The options `topology` and `offline` for a *mesh*: database servers that all take writes. With three nodes and
+ * `topology=circular`, the edges are n1 → n2, n2 → n3 and n3 → n1, so the only source of n2 is n1.
+ */
 import type { OptionSpec } from '../../mode.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ModeOptions } from '../../protocol.ts';
@@ -41,9 +45,9 @@ export function findTopologyMistake(options: ModeOptions, members: readonly Node
   const topology = readTopology(options);
   const named = { topology: listNamedRegions(topology)!, offline: listOfflineNodes(options) };
   for (const [option, words] of Object.entries(named)) {
-    const stranger = words.find((word) => !members.includes(word));
-    if (stranger !== undefined)
-      return `${option}: ${JSON.stringify(stranger)} is no node; use one of ${members.join(', ')}`;
+    const unknown = words.find((word) => !members.includes(word));
+    if (unknown !== undefined)
+      return `${option}: ${JSON.stringify(unknown)} is no node; use one of ${members.join(', ')}`;
   }
   const loop = topology.split(',').find((edge) => edge.split(':')[0] === edge.split(':')[1]);
   return loop === undefined ? null : `topology: ${loop} connects a node with itself`;

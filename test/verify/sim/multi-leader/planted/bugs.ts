@@ -86,7 +86,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'a deletion also removes concurrent versions',
-    edits: [edit('data/stored-key', '[...kept, version] : kept', '[...kept, version] : []')],
+    edits: [edit('data/stored-key', '[...remaining, version] : remaining', '[...remaining, version] : []')],
     options: busy({ conflict: 'lww-wall', causal: 'off' }, 'isolate'),
     caughtBy: [exact],
   },
@@ -98,7 +98,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'a merge of states overwrites',
-    edits: [edit('data/stored-key', ' || isNewTo(other, one)', '')],
+    edits: [edit('data/stored-key', ' || isNewTo(other, version)', '')],
     options: merges,
     caughtBy: [exact],
   },
@@ -168,7 +168,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'a write has no context',
-    edits: [edit('replica/writes', 'context: all }', 'context: [] }')],
+    edits: [edit('replica/writes', 'context: leaderContext }', 'context: [] }')],
     options: busy({}, 'cut'),
     caughtBy: ['a write without a context replaces all that its leader has'],
   },
@@ -188,7 +188,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'conflicts are found by timestamps',
-    edits: [edit('data/conflicts', '!covers(context, one)', 'one.stamp > version.stamp')],
+    edits: [edit('data/conflicts', '!covers(context, other)', 'other.stamp > version.stamp')],
     options: busy({}, 'cut'),
     caughtBy: ['a conflict is listed exactly if a write leaves other versions'],
   },
@@ -218,7 +218,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: "a leader's share of a counter is the whole value",
-    edits: [edit('replica/typed-writes', 'BigInt(own)', 'BigInt(shown)')],
+    edits: [edit('replica/typed-writes', 'BigInt(originSum)', 'BigInt(shown)')],
     options: busy({}, 'cut'),
     caughtBy: ['a counter is the sum of its increments'],
   },
