@@ -1,3 +1,12 @@
+/**
+ * Checks that a data.db holds exactly what its node wrote. The node updates its digest as it writes, so the digest
+ * misses damage and the writes of other programs. If a user changes a value with `sqlite3`, the audit's sum over the
+ * rows differs from the stored digest, and it reports "a key or a value is not what its node wrote".
+ *
+ * The audit does not replay the log. So it misses a row and a digest that were changed to match each other. Nor does it
+ * check node.db, or the config entry and the retry records from before the start of the log. It takes 0.7 s of processor
+ * time for 100,000 keys and as many entries, and 9 s for a million.
+ */
 import { DatabaseSync } from 'node:sqlite';
 import { addHash, type Hash48 } from '../../lib/hash.ts';
 import { sealTexts, type IdentifiedWrite } from '../../replication/log/entry.ts';
@@ -17,10 +26,8 @@ import { loadPartitions, versionOf } from './version-tables.ts';
 import type { LogRow } from './log-rows.ts';
 
 /**
- * Checks that a data.db has exactly what its node wrote: compares the rows with the digest, the log with its chain
- * hashes, the results of identified writes with the log, and the versions with their partitions. Returns the first
- * difference, or null. The audit reads a snapshot through its own connection, so turns go on meanwhile. It yields after
- * every few rows, and the caller may stop it there.
+ * Returns the first difference, or null. The audit reads a snapshot through its own connection, so the node can go on
+ * writing. It yields after every few rows, and the caller may stop it there.
  */
 export function* auditData(file: string, format: LogFormat): Generator<void, string | null> {
   const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
@@ -39,15 +46,18 @@ export function* auditData(file: string, format: LogFormat): Generator<void, str
 /** The number of rows between two yields. */
 const rowsPerStep = 64;
 
+/** The hashes of the keys and of the users' tables must add up to the digest. */
 function* auditRows(sql: DatabaseSync, file: string, format: LogFormat): Generator<void, string | null> {
   const { digest, keys } = loadHead(sql, file);
-  let [sum, count]: [Hash48, number] = [0, 0];
+  let sum: Hash48 = 0;
+  let count = 0;
   const rows = sql.prepare('select key, value from kv').iterate();
   for (const { key, value } of rows as Iterable<unknown> as Iterable<{ key: string; value: string }>) {
     sum = addHash(sum, pairHash(key, value));
     count += 1;
     if (count % rowsPerStep === 0) yield;
   }
+
   let items = 0;
   for (const item of readItems(sql, format)) {
     sum = addHash(sum, itemHash(item));
@@ -55,15 +65,22 @@ function* auditRows(sql: DatabaseSync, file: string, format: LogFormat): Generat
     items += 1;
     if (items % rowsPerStep === 0) yield;
   }
+
   if (count !== keys) return `it holds ${count} keys, and its node wrote ${keys}`;
   return sum === digest ? null : `${items > 0 ? 'a table, ' : ''}a key or a value is not what its node wrote`;
 }
 
-/** Each identified write that is applied must have its row in `dedupe`, and `dedupe` must have no other rows. */
+/**
+ * Each entry must have the right chain hash, which covers all entries before it, and the right size. `replab_dedupe`
+ * must have a row for each applied write that has an idempotency key (an *identified* write), and no other rows.
+ */
 function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | null> {
   const { base, baseChain, baseTotal, applied } = loadHead(sql, file);
-  const kept = sql.prepare('select result from replab_dedupe where client = ? and seq = ? and idx = ?');
-  let [index, chain, total, identified] = [base.index, baseChain, baseTotal, 0];
+  const findResult = sql.prepare('select result from replab_dedupe where client = ? and seq = ? and idx = ?');
+  let index = base.index;
+  let chain = baseChain;
+  let total = baseTotal;
+  let identified = 0;
   const rows = sql
     .prepare(
       'select idx, number, disk, chain, total, wall, writes, body from replab_log where idx > ? order by idx',
@@ -76,22 +93,25 @@ function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | nu
     const sealed = sealTexts(chain, { at: { epoch: { number, disk }, index }, wall }, { body, writes });
     if (sealed.chain !== row.chain || total + sealed.bytes !== row.total)
       return `entry ${index} of its log is not what its node wrote`;
+
     if (writes !== null && index <= applied) {
       for (const { client, seq, result } of JSON.parse(writes) as readonly IdentifiedWrite[]) {
         identified += 1;
-        if (kept.get(client, seq, index)?.['result'] !== JSON.stringify(result))
+        if (findResult.get(client, seq, index)?.['result'] !== JSON.stringify(result))
           return `${dedupeMismatch} entry ${index}`;
       }
     }
     ({ chain, total } = row);
     if (index % rowsPerStep === 0) yield;
   }
-  const all = sql.prepare('select count(*) as count from replab_dedupe where idx > ?').get(base.index);
-  return all?.['count'] === identified ? null : `${dedupeMismatch} its log`;
+
+  const stored = sql.prepare('select count(*) as count from replab_dedupe where idx > ?').get(base.index);
+  return stored?.['count'] === identified ? null : `${dedupeMismatch} its log`;
 }
 
 const dedupeMismatch = 'its record of identified writes does not match';
 
+/** Leaderless mode: the rows of each partition must add up to its stored digest and counts. */
 function* auditVersions(sql: DatabaseSync, file: string): Generator<void, string | null> {
   const found = new Map<number, { digest: Hash48; rows: number; live: number }>();
   const add = ({ hash, digest, live }: PendingRow): void => {
@@ -102,6 +122,8 @@ function* auditVersions(sql: DatabaseSync, file: string): Generator<void, string
     partition.rows += 1;
     partition.live += live ? 1 : 0;
   };
+
+  // The journal has the newest rows, which replace those of the table.
   const pending: PendingVersions = new Map();
   for (const _ of replayVersionRecords(sql, file, pending)) yield;
   let count = 0;
@@ -115,17 +137,20 @@ function* auditVersions(sql: DatabaseSync, file: string): Generator<void, string
     count += 1;
     if (count % rowsPerStep === 0) yield;
   }
-  const written = loadPartitions(sql);
+
+  const expected = loadPartitions(sql);
   for (const [id, part] of pending) {
-    written.set(id, part.partition);
+    expected.set(id, part.partition);
     for (const row of part.rows.values()) add(row);
   }
-  const differs = [...found.keys(), ...written.keys()].find((id) =>
-    (['digest', 'rows', 'live'] as const).some(
-      (fact) => (found.get(id) ?? emptyPartition)[fact] !== (written.get(id) ?? emptyPartition)[fact],
-    ),
-  );
-  return differs === undefined ? null : versionsMismatch(differs);
+
+  for (const id of [...found.keys(), ...expected.keys()]) {
+    const actual = found.get(id) ?? emptyPartition;
+    const { digest, rows: rowCount, live } = expected.get(id) ?? emptyPartition;
+    if (actual.digest !== digest || actual.rows !== rowCount || actual.live !== live)
+      return versionsMismatch(id);
+  }
+  return null;
 }
 
 function versionsMismatch(partition: number): string {

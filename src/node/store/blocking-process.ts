@@ -1,3 +1,8 @@
+/**
+ * A synchronous call into a child process, for code that may hang: `ask(request, 5000)` blocks, and returns the reply,
+ * or null after 5 s. A node's step is synchronous, but a child's messages arrive only through an event loop. So a worker
+ * thread relays them, and wakes the blocked caller through a flag in shared memory.
+ */
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 
 /** The thread that talks to the process. It is text, so that it works from the sources and from the bundle. */
@@ -15,7 +20,6 @@ child.on('message', answer).on('error', () => answer(null)).on('exit', () => ans
 port.on('message', (order) => child.send(order)).on('close', () => child.kill('SIGKILL'));
 `;
 
-/** A child process of Node.js for code that may hang. The caller blocks until it answers, because a step is synchronous. */
 export class BlockingProcess<Reply> {
   readonly #port: MessagePort;
   readonly #signal = new Int32Array(new SharedArrayBuffer(4));
@@ -33,11 +37,11 @@ export class BlockingProcess<Reply> {
     this.#port = port1;
   }
 
-  /** Null if the process has ended or is silent. Close it then. */
-  ask(order: object, withinMs: number): Reply | null {
+  /** Null if the process has ended or is silent. The caller must then close it. */
+  ask(request: object, withinMs: number): Reply | null {
     const signal = this.#signal;
     Atomics.store(signal, 0, 0);
-    this.#port.postMessage(order, []);
+    this.#port.postMessage(request, []);
     const endMs = performance.now() + withinMs;
     // The notification of the previous reply can come late, so the flag decides.
     while (Atomics.wait(signal, 0, 0, endMs - performance.now()) === 'ok');

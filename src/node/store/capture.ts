@@ -1,25 +1,33 @@
+/**
+ * The one place that learns of each change of a key. When "a" changes from 1 to 2, it updates the digest of the store,
+ * and tells the listeners. A running snapshot listens, to save the old value. `kv-rows.ts` reports the changes; nothing
+ * else writes keys, because the users' SQL can only read their table.
+ */
 import { digestAfterKey, growth, type KeyChange } from '../../replication/store/rows.ts';
 import type { Head } from '../../replication/store/store-medium.ts';
 
 type Listener = (change: KeyChange) => void;
 
-/** Learns of each change of a key from `kv-rows.ts`. Nothing else writes keys, because SQL can only read their table. */
 export interface Capture {
   /** Updates the digest and the number of keys. */
   count(change: KeyChange): void;
   /** Tells the listener of each change, also of one that is rolled back later. Returns a function that ends this. */
   watch(listener: Listener): () => void;
-  /** Returns a function that discards all later changes. Call that when a savepoint rolls back. */
+  /**
+   * Returns a function that sets the digest and the number of keys back to their present values, for the rollback of a
+   * savepoint.
+   */
   mark(): () => void;
 }
 
+/** `head` returns the totals of the store that are in memory. */
 export function captureOf(head: () => Head): Capture {
   const listeners = new Set<Listener>();
   return {
     count(change) {
-      const now = head();
-      now.digest = digestAfterKey(now.digest, change);
-      now.keys += growth(change);
+      const totals = head();
+      totals.digest = digestAfterKey(totals.digest, change);
+      totals.keys += growth(change);
       for (const listener of listeners) listener(change);
     },
     watch(listener) {

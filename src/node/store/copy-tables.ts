@@ -1,6 +1,11 @@
 /**
- * A snapshot arrives in a second set of tables in data.db, and the install swaps their names with those of the tables
- * in use. So it is part of an ordinary transaction, and a disk has no files that a crash could leave in disagreement.
+ * Sends and receives snapshots, with which a leader copies its data to a follower. The sender *freezes* its tables. The
+ * receiver *stages* the snapshot in a second set of tables in data.db, such as `replab_copy_12_kv`, so the disk needs
+ * space for both. The install then renames that table to `kv` in an ordinary transaction, so a crash leaves either the
+ * old state or the new one. A copy does not outlive the process at either end; it starts again.
+ *
+ * *Leftovers* are the old tables, and those of interrupted copies. Deleting them frees pages, but does not shrink the
+ * file.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { LogFormat } from '../../replication/log/log-kinds.ts';
@@ -22,7 +27,10 @@ const copiedTables = [
   { name: 'replab_dedupe', schema: dedupeSchema, key: 'client, seq, idx' },
   { name: 'replab_log', schema: logSchema, key: 'idx' },
 ] as const;
-/** The users' tables wait here as JSON. The install creates them, because their names are in their triggers and views. */
+/**
+ * The users' tables wait here as JSON, and only the install creates them, which takes longer with more rows. They cannot
+ * be staged under other names, because their triggers and views contain their names.
+ */
 const itemTable = {
   name: 'replab_item',
   schema: 'create table replab_item (id integer primary key, item text not null)',
@@ -54,6 +62,7 @@ export class SqliteCopyTables implements CopyTables {
     this.#sql = parts.sql;
   }
 
+  /** Null once the open transaction has written, because a second connection would not see those writes. */
   freeze(base: number, last: number): FrozenTables | null {
     const { sql, file, transaction, capture, format } = this.#parts;
     if (transaction.begun) return null;
@@ -77,6 +86,7 @@ export class SqliteCopyTables implements CopyTables {
     const prefix = `${copyPrefix}${String(sql.prepare('pragma schema_version').get()!['schema_version'])}_`;
     for (const { name, schema } of stagedTables) sql.exec(schema.replaceAll(name, prefix + name));
     this.#setStaging(prefix);
+
     const addPair = sql.prepare(`insert or replace into ${prefix}kv values (?, ?)`);
     const addEntry = entryWriter(sql, `${prefix}replab_log`);
     const addItem = sql.prepare(`insert into ${prefix}replab_item (item) values (?)`);
@@ -102,6 +112,7 @@ export class SqliteCopyTables implements CopyTables {
     return this.#mayHaveLeftovers;
   }
 
+  /** Deletes some rows of one leftover table, and drops the table once it is empty. */
   purgeLeftovers(): void {
     if (!this.hasLeftovers()) return;
     const table = this.#findLeftover()!;

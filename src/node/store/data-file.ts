@@ -1,6 +1,7 @@
 /**
- * data.db holds the keys and values of a shard, its log, applied position, chain and digest. One transaction changes
- * them all.
+ * Opens data.db, and assembles the parts that work on it. The file holds one shard: its keys, its log, the applied
+ * position, and the digest (a hash of all data). One transaction changes them all, so a put and its log entry commit
+ * together.
  *
  * In WAL mode a commit is one append, and no sync unless durability is `full`. A killed process loses nothing, because
  * the kernel has all that it wrote; only a power failure can lose commits. The locking mode is normal (node.db's is
@@ -48,6 +49,7 @@ export interface DataFile {
   /** Replaces the state in memory with the state on disk. */
   reload(): void;
   checkpoint: TableStore['checkpoint'];
+  /** Whether an SQL request may run long, and so must first be tried in a process that can be killed. */
   needsTrial: LimitedTables['needsTrial'];
   limitPages(pages: number | null): void;
   /** It starts at 0, and grows when another connection writes to the file. */
@@ -66,6 +68,7 @@ export interface DataFileOptions {
   readonly state: DiskState;
   /** node.db is new: then data.db must be empty. Otherwise data.db must exist. */
   readonly freshDisk: boolean;
+  /** Saves in node.db the epoch of the log's last entry, before the log is cut. */
   readonly keepPromise: (epoch: Epoch) => void;
 }
 
@@ -115,6 +118,8 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const tables = pages ?? new RowTables(parts, setting);
   const copies = new SqliteCopyTables({ ...parts, capture, logWriter, tables, format: setting.format });
   const limited = new LimitedTables(tables, setting);
+
+  // The tables behind the rules of `replication/store/`, which the simulator's store in memory shares.
   const medium: Medium = {
     turn,
     head,
@@ -130,6 +135,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     versions,
     keepPromise,
   };
+
   const log = logOf(medium);
   const writeHead = headWriter(sql);
   const version = sql.prepare('pragma data_version');
@@ -168,6 +174,10 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   };
 }
 
+/**
+ * Undoes `work` if it returns false, as when an entry with several rows does not apply. A client's write of keys needs
+ * no savepoint, because it is checked before anything is written.
+ */
 function savepointOf(sql: DatabaseSync, capture: Capture): Medium['atomically'] {
   const set = sql.prepare('savepoint part');
   const rollback = sql.prepare('rollback to part');
@@ -189,12 +199,13 @@ function savepointOf(sql: DatabaseSync, capture: Capture): Medium['atomically'] 
 const sqliteMaxPages = 4294967294;
 
 /**
- * Foreign keys are off, because a node that applies rows must not repeat their cascades, and SQLite cannot switch them
- * inside a transaction. Unless durability is `full`, the file
- * is created without syncs: a power failure may lose an empty store, as it may lose the last writes. A checkpoint
- * syncs with every durability. With one for every 16 MiB of WAL instead of SQLite's 4 MiB, puts were a fifth to a third
- * faster on disk, and the longest turn took no longer. The cache grows only as pages are used. With SQLite's 2 MB, the
- * new pages of the log push out those of the keys.
+ * - Foreign keys are off: a node that applies rows must not repeat their cascades, and SQLite cannot switch them inside
+ * a transaction.
+ * - The cache has up to 8 MiB. With SQLite's 2 MB, the new pages of the log push out those of the keys.
+ * - A checkpoint, which always syncs, comes every 16 MiB of WAL. Puts were a fifth to a third faster than with SQLite's
+ * 4 MiB, and the longest turn took no longer.
+ * - Unless durability is `full`, the file is created without syncs: a power failure may lose an empty store, as it may
+ * lose the last writes. A new store then takes four syncs instead of eleven (12 ms instead of 50 ms on a busy disk).
  */
 const setUp = `
   pragma foreign_keys = 0;

@@ -1,7 +1,10 @@
 /**
- * Functions on the files of a disk that no process writes to: either no process has it open, or that process is
- * stopped. SQLite recovers from a copy of such files as it recovers after a kill. `-shm` files are not copied, because
- * SQLite builds this index again.
+ * Copies the files of a node's disk, and simulates a power failure on them. If a write-ahead log (WAL) has five commits,
+ * and only the first three are known to be fsynced, the power failure truncates it after the third. A real one may lose
+ * less, because kernels also write data back on their own, but never more.
+ *
+ * No process may write to the files: either none has the disk open, or that process is stopped. SQLite recovers from a
+ * copy of such files as it does after a kill. `-shm` files are not copied, because SQLite builds this index again.
  */
 import { constants } from 'node:fs';
 import { copyFile, mkdir, open, readdir, rm, stat, truncate } from 'node:fs/promises';
@@ -18,7 +21,10 @@ async function listFiles(dir: string): Promise<readonly string[]> {
   return (await readdir(dir)).filter((name) => !name.endsWith('-shm')).toSorted();
 }
 
-/** The part of a disk that is known to be fsynced: for each WAL, by name, the number of frames in one generation. */
+/**
+ * The part of a disk that is known to be fsynced: for each WAL, by name, a number of frames. The `salts` change when
+ * SQLite starts the WAL anew, and the number then no longer counts.
+ */
 export type Synced = Readonly<Record<string, { readonly salts: string; readonly frames: number }>>;
 
 export const nothingSynced: Synced = {};
@@ -34,19 +40,20 @@ export interface LostUnsynced {
  * copy; null keeps the id. A disk that was never opened is empty, and so is its copy.
  */
 export async function copyDisk(from: string, to: string, as: DiskId | null): Promise<number> {
-  const there = await listFiles(from);
-  if (as !== null && there.length > 0 && !there.includes(nodeFileName)) {
+  const names = await listFiles(from);
+  if (as !== null && names.length > 0 && !names.includes(nodeFileName)) {
     throw corruptStore(join(from, nodeFileName), 'it is missing, but other files of the disk exist');
   }
   await rm(to, { recursive: true, force: true });
   await mkdir(to, { recursive: true, mode: 0o700 });
   let bytes = 0;
-  for (const name of there) {
+  for (const name of names) {
     await copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE);
     bytes += (await stat(join(to, name))).size;
     await syncFile(join(to, name));
   }
-  if (as === null || there.length === 0) return bytes;
+
+  if (as === null || names.length === 0) return bytes;
   // `up` leaves out a saved disk that it cannot migrate.
   migrateDisk(to);
   renameDisk(join(to, nodeFileName), as);
@@ -75,13 +82,15 @@ export async function loseUnsynced(
   { to, as }: { readonly to: string; readonly as: DiskId },
 ): Promise<LostUnsynced> {
   const cuts = readWals(from, await listFiles(from)).flatMap(({ name, wal }) => {
-    const known = synced[name]?.salts === wal.salts ? synced[name].frames : 0;
-    const kept = Math.max(known, checkpointedFrames(join(from, name.replace(/-wal$/, '-shm')), wal));
-    const lost = wal.commits.filter((frames) => frames > kept);
+    const syncedFrames = synced[name]?.salts === wal.salts ? synced[name].frames : 0;
+    const shmFile = join(from, name.replace(/-wal$/, '-shm'));
+    const keptFrames = Math.max(syncedFrames, checkpointedFrames(shmFile, wal));
+    const lost = wal.commits.filter((frames) => frames > keptFrames);
     if (lost.length === 0) return [];
-    const keptBytes = bytesOfFrames(wal, kept);
+    const keptBytes = bytesOfFrames(wal, keptFrames);
     return { name, keptBytes, commits: lost.length, bytes: bytesOfFrames(wal, lost.at(-1)!) - keptBytes };
   });
+
   if (cuts.length === 0) return { commits: 0, bytes: 0 };
   await copyDisk(from, to, as);
   for (const { name, keptBytes } of cuts) {

@@ -1,3 +1,10 @@
+/**
+ * Opens and closes the files of a node's disk. With two shards these are node.db, data.db and data-1.db. Each data file
+ * has the keys and the log of one shard. The shards share only node.db, which has the disk's identity and is its lock.
+ *
+ * A *turn* is one batch of a replica's inputs, in one transaction. The turns of the shards never overlap, because each
+ * begins and ends within one call of the same process.
+ */
 import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
@@ -28,11 +35,12 @@ export interface DiskOptions {
   readonly state?: DiskState;
 }
 
-/** The faults of a disk. The store calls these functions when it uses the disk. */
+/** The simulated faults of a disk. The store calls these functions when it uses the disk. */
 export interface DiskState {
   /**
    * Called before the first write of a turn, and before a boot is counted. If true, SQLite reports a full disk. A
-   * replica can also ask before it writes, to leave the write out.
+   * replica can also ask before it writes, to leave the write out. A disk that is really full does not show here; it
+   * fails the turn.
    */
   isFull(): boolean;
   /** Called after the commit of a turn that wrote. A slow disk returns late. */
@@ -41,7 +49,6 @@ export interface DiskState {
 
 export const soundDisk: DiskState = { isFull: () => false, committed: () => undefined };
 
-/** The open files of one disk: node.db, and a data.db for each shard. */
 export class DiskFiles {
   /** The turn of each shard. At most one is open at a time. */
   readonly turns: readonly TurnState[];
@@ -67,7 +74,10 @@ export class DiskFiles {
     this.#openFiles(shards, 'count');
   }
 
-  /** Throws while node.db is closed: the recovery of another shard may have failed halfway. */
+  /**
+   * Throws while node.db is closed, because the recovery of another shard has failed halfway. This shard then recovers
+   * too.
+   */
   get node(): OpenNodeFile {
     if (this.#node === null) throw new Error('node.db could not be opened again');
     return this.#node;
@@ -113,7 +123,7 @@ export class DiskFiles {
     const locked = this.#node === null ? this.#lockNode() : null;
     const opened: number[] = [];
     try {
-      for (const shard of shards.filter((one) => this.#data[one] === null)) {
+      for (const shard of shards.filter((index) => this.#data[index] === null)) {
         this.#data[shard] = this.#openData(shard, locked?.fresh ?? false);
         opened.push(shard);
       }

@@ -1,6 +1,7 @@
 /**
- * A snapshot reads the live table in the order of its keys. Before a write changes a row that it has not read yet, it
- * saves the old value (copy on write).
+ * Reads a consistent snapshot of the keys while writes go on, by copy on write. The reader walks the live table in the
+ * order of its keys. If it has reached "m", and a write changes "x" from 1 to 2, the old value is saved in a temporary
+ * database, and the reader later returns 1. So taking a snapshot copies nothing up front, and writes nothing to data.db.
  *
  * An open transaction on a second connection would be simpler, but SQLite cannot checkpoint past it. The WAL then grew
  * by 20 KB for each commit, and after 16,000 commits the next checkpoint stopped the node for more than a second.
@@ -18,11 +19,12 @@ import { readItems } from './table-store.ts';
 
 const pageLimits = { rows: 256, chars: 32 * 1024 };
 /** The reader lets other work run after this many pages with keys that are newer than the snapshot. */
-const skippingPages = 8;
+const pagesPerPause = 8;
 
 /** A null value: the key did not exist when the snapshot was taken. */
 type SavedPair = readonly [key: string, value: string | null];
 
+/** The snapshot has the keys as they are now, and the log entries after the index `base` and up to `last`. */
 export function freezeTables(
   sql: DatabaseSync,
   capture: Capture,
@@ -37,9 +39,10 @@ export function freezeTables(
   /** The lowest key that is still to be read; null at the end. */
   let from: string | null = '';
 
+  /** A null is a pause, in which the caller can let other work run. */
   function* readPairs(): Generator<Pair | null> {
-    const tables = [sql, saved].map((one) =>
-      one.prepare('select key, value from kv where key >= ? order by key'),
+    const tables = [sql, saved].map((database) =>
+      database.prepare('select key, value from kv where key >= ? order by key'),
     );
     let skipped = 0;
     while (from !== null) {
@@ -49,7 +52,7 @@ export function freezeTables(
       yield* pairs;
       if (pairs.length === rows.length) continue;
       skipped += 1;
-      if (skipped % skippingPages === 0) yield null;
+      if (skipped % pagesPerPause === 0) yield null;
     }
   }
 
@@ -79,6 +82,7 @@ function readMerged(tables: readonly StatementSync[], from: string): Page {
   let merged: Page = { rows: [], next: null };
   for (const table of tables) {
     const { rows, next } = readPage(table, from, merged.next);
+    // If this table's page ends sooner than the range so far, the range shrinks to it.
     const earlier =
       next === merged.next ? merged.rows : merged.rows.filter(([key]) => compareText(key, next!) < 0);
     merged = { rows: [...new Map([...earlier, ...rows])], next };
@@ -101,8 +105,8 @@ function readPage(table: StatementSync, from: string, before: string | null): Pa
 }
 
 /**
- * The users' tables can change their schema, so they are read through an open transaction after all. They come first in
- * a snapshot, and the transaction ends with their last row.
+ * The users' tables can change their schema, so they are read through an open transaction after all, which holds
+ * checkpoints back. They come first in a snapshot, and the transaction ends with their last row.
  */
 export function freezeItems(
   file: string,
@@ -112,6 +116,7 @@ export function freezeItems(
   const release = (): void => {
     if (sql.isOpen) sql.close();
   };
+  // SQLite fixes what a transaction sees at its first read.
   sql.exec('begin; select count(*) from replab_head');
   function* readAll(): Generator<TableItem> {
     yield* readItems(sql, format);

@@ -1,3 +1,11 @@
+/**
+ * The *head* is the summary of a shard that the node keeps in memory: where its log begins and ends, how far it is
+ * applied, its epochs, and the digest and number of its keys. If entries up to 100 are trimmed and 120 is the newest,
+ * `base` is at 100 and `last` at 120. For both, `chain` is the hash of all entries so far, and `total` their size in
+ * bytes.
+ *
+ * In the tables, an epoch takes two columns: its `number`, and the `disk` of its leader.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { zeroChain } from '../../replication/log/entry.ts';
 import {
@@ -50,6 +58,7 @@ export function loadHead(sql: DatabaseSync, file: string): Head {
   if (row === undefined) throw corruptStore(file, 'its table "head" is empty');
   const { applied, digest, keys, base_chain: baseChain, base_total: baseTotal } = row;
   const base: Position = { epoch: { number: row.base_number, disk: row.base_disk }, index: row.base };
+
   const newest = sql
     .prepare('select idx, number, disk, chain, total from replab_log where idx > ? order by idx desc limit 1')
     .get(base.index) as LastRow | undefined;
@@ -57,6 +66,7 @@ export function loadHead(sql: DatabaseSync, file: string): Head {
     newest === undefined ? base : { epoch: { number: newest.number, disk: newest.disk }, index: newest.idx };
   const lastChain = newest?.chain ?? baseChain;
   const lastTotal = newest?.total ?? baseTotal;
+
   const head = {
     base,
     baseChain,

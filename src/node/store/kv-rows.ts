@@ -1,11 +1,16 @@
+/**
+ * Reads and writes `kv`, the table of the users' keys and values. Each write yields the old value, which the log entry
+ * and the digest need: if "a" is 1, `assign('a', '2')` returns '1'.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { asKeyChange, type KeyChange } from '../../replication/store/rows.ts';
 import type { KvTable } from '../../replication/store/store-medium.ts';
 import type { Capture } from './capture.ts';
 
 /**
- * The table has rowids. WITHOUT ROWID would store the values in the B-tree of the keys: a put took a third longer, and
- * values near a quarter of a page made the file four times as large.
+ * The table has rowids. WITHOUT ROWID would store the values in the B-tree of the keys: a put of 100 bytes took a third
+ * longer, and values of 1 KB made the file four times as large. The name has no prefix `replab_`, because the table is
+ * the users', and every log entry names it.
  */
 export const kvSchema = 'create table kv (key text primary key not null, value text not null)';
 
@@ -31,8 +36,9 @@ export function kvStatements(sql: DatabaseSync): KvStatements {
 }
 
 /**
- * The statements pass the old value to a function. RETURNING cannot give it, a SELECT would search the key twice, and
- * for a trigger SQLite copies each page before it changes. They run with `get`, because `run` builds a result.
+ * UPDATE and DELETE pass the old value to a JavaScript function in their WHERE clause. RETURNING cannot give that value,
+ * a SELECT would search the key twice, and for a trigger SQLite copies each page before it changes. The statements run
+ * with `get`, because `run` builds a result object.
  */
 function keyWriter(sql: DatabaseSync): KvTable['assign'] {
   let old: string | null = null;
@@ -52,15 +58,19 @@ function keyWriter(sql: DatabaseSync): KvTable['assign'] {
   };
 }
 
-/** `beginRead`: `Transaction.read`. */
+/**
+ * Reports each change to `capture`, which updates the digest. `beginRead` lets the reads of one turn share a
+ * transaction.
+ */
 export function kvRows(sql: DatabaseSync, capture: Capture, beginRead: () => void): KvTable {
   const { get, assign, pairsAfter } = kvStatements(sql);
   const add = sql.prepare('insert into kv values (?, ?) on conflict do nothing');
   const replace = sql.prepare('update kv set value = ? where key = ? and value = ?');
   const removeOld = sql.prepare('delete from kv where key = ? and value = ?');
-  const replaceOld = ({ key, old, new: now }: KeyChange) => {
-    if (old === null) return add.run(key, now);
-    return now === null ? removeOld.run(key, old) : replace.run(now, key, old);
+  // A follower applies a change only if the row has the old value, which the statement itself checks.
+  const replaceOld = ({ key, old, new: value }: KeyChange) => {
+    if (old === null) return add.run(key, value);
+    return value === null ? removeOld.run(key, old) : replace.run(value, key, old);
   };
   return {
     get(key) {

@@ -1,3 +1,8 @@
+/**
+ * The replication log as a table, with one row for each entry. The entry at the position 2@n1/7 has `idx` 7, and its
+ * epoch in `number` (2) and `disk` (that of n1). `chain` is a hash of the entry and all before it, and `writes` has the
+ * idempotency keys of its writes. Trimming deletes the oldest entries, except the newest config entry among them.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hash48 } from '../../lib/hash.ts';
 import type { EntryBody, Entry, IdentifiedWrite } from '../../replication/log/entry.ts';
@@ -56,6 +61,7 @@ export function logRows(sql: DatabaseSync, writer: LogWriter): LogTable {
       writer.flush();
       return measure.get(index) as unknown as Measure | undefined;
     },
+    // The entries after `from` and up to `to`: the first one, and more while their running total stays within `total`.
     page(from, to, total) {
       const beyond = (firstBeyond.get(from + 1, to, total) as { idx: number } | undefined)?.idx;
       return entriesOf(between.all(from, beyond === undefined ? to : beyond - 1));
@@ -99,10 +105,10 @@ export function* readEntriesAfter(
   after: number,
   last = Number.POSITIVE_INFINITY,
 ): Generator<Entry> {
-  const one = sql.prepare(
+  const next = sql.prepare(
     `select ${columns} from replab_log where idx > ? and idx <= ? order by idx limit 1`,
   );
-  for (let row = one.get(after, last); row !== undefined; row = one.get(row['idx']!, last))
+  for (let row = next.get(after, last); row !== undefined; row = next.get(row['idx']!, last))
     yield entryOf(row as unknown as LogRow);
 }
 

@@ -1,3 +1,8 @@
+/**
+ * Buffers new log entries, and inserts up to 16 with one statement, which halves the cost of a row. A batch has
+ * consecutive entries of one epoch and kind. Call `flush` before a statement that must see the buffered entries, and
+ * never inside a savepoint.
+ */
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
 import type { Entry, Sealed } from '../../replication/log/entry.ts';
 import { sameEpoch } from '../../replication/log/position.ts';
@@ -5,7 +10,6 @@ import { sameEpoch } from '../../replication/log/position.ts';
 /** Larger batches are no faster. And each number of rows needs a statement, which keeps a copy of its last values. */
 const batchLimits = { rows: 16, chars: 16 * 1024 };
 
-/** Inserts consecutive entries of one epoch and kind with one statement, which halves the cost of a row. */
 export class LogWriter {
   readonly #sql: DatabaseSync;
   readonly #table: string;
@@ -25,6 +29,7 @@ export class LogWriter {
     const { at, chain, wall } = entry;
     const chars = body.length + (writes?.length ?? 0);
     if (!this.#continuesBatch(entry) || this.#chars + chars > batchLimits.chars) this.flush();
+    // The values that all rows share are bound once.
     if (this.#rows === 0) this.#values.push(at.index, at.epoch.number, at.epoch.disk, entry.body.kind);
     this.#values.push(chain, total, wall, writes, body);
     this.#rows += 1;
@@ -54,7 +59,13 @@ export class LogWriter {
     );
   }
 
-  /** An error fails the whole turn. With OR FAIL, SQLite copies no pages to undo just this statement. */
+  /**
+   * Each row of VALUES is (offset, chain, total, wall, writes, body), which SQLite names column1 to column6. The SELECT
+   * adds the shared values: the first index plus the offset, the epoch and the kind.
+   *
+   * OR FAIL spares SQLite the copies of pages with which it could undo just this statement. An error fails the whole
+   * turn anyway.
+   */
   #prepareInsert(): StatementSync {
     const rows = Array.from({ length: this.#rows }, (_, offset) => `(${offset}, ?, ?, ?, ?, ?)`);
     return this.#sql.prepare(`

@@ -1,10 +1,11 @@
 /**
- * node.db holds the id and the boot count of a disk, and the promises and discarded entries of each shard. Its lock
- * protects all files of the disk.
+ * node.db holds the id and the boot count of a disk. For each shard it also has the *promise* (the highest epoch that
+ * the node has accepted, as Raft's current term), its vote, and the entries that a failover has cut off its log.
  *
  * `synchronous=FULL` always, because a promise must survive a power failure. In WAL mode a promise costs one sync
  * instead of the four of a rollback journal; promotions and elections wait for it. With `locking_mode=EXCLUSIVE` the
- * kernel's lock lasts until the process ends, however it ends: a second process is refused, and no stale lock remains.
+ * kernel's lock protects all files of the disk until the process ends, however it ends: a second process is refused, and
+ * no stale lock remains.
  */
 import { DatabaseSync } from 'node:sqlite';
 import type { DiscardedEntry } from '../../replication/log/discarded.ts';
@@ -119,8 +120,9 @@ export function lockNodeFile(options: NodeFileOptions): LockedNodeFile {
 }
 
 /**
- * Gives a new id to a copy of a disk, or to a disk that lost its last writes. Its promises stay, and its boots count
- * from 1 again. A file without tables, whose creation was interrupted, has no id and gets none.
+ * Gives a new id to a copy of a disk, or to a disk that lost its last writes. The store refuses a disk with another id
+ * than it expects, so a copy is never taken for the original. Its promises stay, and its boots count from 1 again. A
+ * file without tables, whose creation was interrupted, has no id and gets none.
  */
 export function renameDisk(file: string, disk: DiskId): void {
   withStoreErrors(file, () => {
@@ -149,7 +151,7 @@ function readNode(sql: DatabaseSync, file: string): NodeRow {
 function readEpochs(sql: DatabaseSync, shards: number): KeptEpochs[] {
   const rows = sql.prepare('select * from replab_promise').all() as unknown as readonly PromiseRow[];
   return Array.from({ length: shards }, (_, shard) => {
-    const row = rows.find((one) => one.shard === shard);
+    const row = rows.find((candidate) => candidate.shard === shard);
     if (row === undefined) return noEpochs;
     const { number, disk, voted_number: votedNumber, voted_disk: votedDisk } = row;
     return { promised: { number, disk }, voted: { number: votedNumber, disk: votedDisk } };
@@ -162,21 +164,22 @@ function openNode(
 ): OpenNodeFile {
   const transaction = transactionOf(sql, turn, state);
   const saveEpochs = sql.prepare('insert or replace into replab_promise values (?, ?, ?, ?, ?)');
+  // An entry that is discarded again replaces its row only if it says whether the write was acknowledged.
   const addDiscarded = sql.prepare(`
     insert into replab_discarded values (?, ?, ?, ?, ?, ?)
     on conflict do update set entry = excluded.entry where excluded.entry ->> 'acknowledged' is not null`);
   let row = readNode(sql, file);
-  let kept = readEpochs(sql, shards);
+  let storedEpochs = readEpochs(sql, shards);
 
-  const epochs = kept.map((_, shard) =>
+  const epochs = storedEpochs.map((_, shard) =>
     localEpochsOf({
       lastEpoch: () => lastEpoch(shard),
-      read: () => kept[shard]!,
+      read: () => storedEpochs[shard]!,
       write(next) {
         const { promised, voted } = next;
         transaction.write();
         saveEpochs.run(shard, promised.number, promised.disk, voted.number, voted.disk);
-        kept[shard] = next;
+        storedEpochs[shard] = next;
       },
     }),
   );
@@ -200,7 +203,7 @@ function openNode(
     keepPromise: (shard, epoch) => epochs[shard]!.keepPromise(epoch),
     reload() {
       row = readNode(sql, file);
-      kept = readEpochs(sql, shards);
+      storedEpochs = readEpochs(sql, shards);
     },
     disableSyncs: () => sql.exec('pragma synchronous = off'),
     local: (shard) => locals[shard]!,

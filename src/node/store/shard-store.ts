@@ -1,3 +1,9 @@
+/**
+ * The store of one shard, and its transactions. A node works in *turns*: it calls `begin`, lets the replica handle a
+ * batch of inputs, and calls `commit`, which returns the new log entries. If the turn fails, as on a full disk, the node
+ * calls `rollback` and `recover`, which opens the files again. That discards all statements and caches, and counts no
+ * boot.
+ */
 import { assert } from '../../lib/assert.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { Entry } from '../../replication/log/entry.ts';
@@ -83,8 +89,10 @@ class ShardStore implements SqliteStore {
 
   commit(): readonly Entry[] {
     assert(this.#turn.open, 'a turn is committed once');
+    // Rows without an entry would make the state differ from the log.
     assert(this.#turn.unlogged === 0, 'what a turn wrote is in the log');
     this.#endTurn();
+    // Both stay set if the commit throws.
     this.#failed = this.#stale = true;
     const entries = commitTurn(this.#files, this.#openData);
     this.#failed = this.#stale = false;
@@ -101,7 +109,10 @@ class ShardStore implements SqliteStore {
   recover(): void {
     this.#endTurn();
     if (this.#failed) {
-      // If the old connection cannot tell, another program may have written.
+      // `fileVersion` belongs to a connection, so it is read before the close. If the old connection cannot tell,
+      // another program may have written. Only a write between the close and a successful reopening goes unnoticed.
+      // Assuming one at each recovery would restart the audit at each write to a full disk, so that it would never
+      // finish.
       this.#earlierVersions += tryOr(() => this.#data?.fileVersion(), null) ?? 1;
       this.#files.closeToRecover(this.#shard);
     }
@@ -118,6 +129,7 @@ class ShardStore implements SqliteStore {
     return { at: data.state.applied(), ...data.checkpoint() };
   }
 
+  /** An SQL request that may run long is first tried in another process, which cannot see the writes of an open turn. */
   prefersNewTurn(text: SqlText): boolean {
     const data = this.#openData;
     return data.transaction.begun && data.needsTrial(text);
@@ -128,6 +140,7 @@ class ShardStore implements SqliteStore {
     this.#files.close(this.#shard);
   }
 
+  /** Closes without a sync, for a disk that will not be opened again. */
   abandon(): void {
     this.#files.disableSyncs();
     this.close();
@@ -163,7 +176,10 @@ class ShardStore implements SqliteStore {
   }
 }
 
-/** Commits node.db first: a crash may leave a promise without its turn, but never a turn without its promise. */
+/**
+ * Commits node.db first, which has the promised epoch. So a crash may leave a promise without the writes of its turn,
+ * but never those writes without the promise.
+ */
 function commitTurn({ node, state }: DiskFiles, data: DataFile): readonly Entry[] {
   const entries = data.log.fresh();
   const wrote = node.transaction.begun || data.transaction.begun;

@@ -1,12 +1,16 @@
+/**
+ * Lists the keys of a changing set in order, without sorting all of them for each page of a scan. After `add('c')` and
+ * `add('a')`, `after('a')` yields "c". Removals are not tracked, so the caller must skip keys that have left the set.
+ */
 import { findBoundary } from '../../lib/sorted.ts';
 import { compareText } from '../../lib/text.ts';
 
-/** After this much, the list is dropped: it has many keys that are gone, or nobody reads it. */
+/** After this many added characters the list is dropped, because it has many keys that are gone, or nobody reads it. */
 const maxAddedCharacters = 512 * 1024;
 
-/** The keys of a changing set in order, and maybe some that have left it. A repeated scan sorts only the new keys. */
 export class SortedKeys {
   readonly #listAll: () => string[];
+  /** Null until a scan needs the list, and builds it with `listAll`. */
   #keys: string[] | null = null;
   #isSorted = false;
   #addedCharacters = 0;
@@ -31,6 +35,8 @@ export class SortedKeys {
     if (!this.#isSorted) keys.sort(compareText);
     this.#isSorted = true;
     const first = last === null ? 0 : findBoundary(keys, (key) => compareText(key, last) <= 0);
+
+    // A key that has left the set and come back is in the list twice.
     for (let i = first; i < keys.length; i += 1) if (keys[i] !== keys[i + 1]) yield keys[i]!;
   }
 }

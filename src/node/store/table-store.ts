@@ -7,17 +7,23 @@ import { readPageItems } from './pages/page-rows.ts';
 import type { RequestValues } from './sql/sql-functions.ts';
 import { readTableItems } from './sql/table-items.ts';
 
-/** The users' tables of a store: in data.db (`sql/`), or in a file of their own for a wal log (`pages/`). */
+/** The users' SQL tables. They are in data.db (`sql/`), or under physical replication in a file of their own (`pages/`). */
 export interface TableStore extends SqlTables {
+  /** Runs a write. `values` has the time and the random seed, if the caller has chosen them. */
   execute(op: SqlWriteOp, values?: RequestValues): ReturnType<SqlTables['execute']>;
+  /** Runs a write and rolls it back, so that its rows can be committed later. */
   draft(text: SqlText, values?: RequestValues): ReturnType<SqlTables['draft']>;
+  /** The names in the schema whose use may make a statement run long. */
   findCostlyNames(): CostlyNames;
   /** Gives `use` a database with the present keys and tables. Another process may lock it, but must not commit. */
   lendFile<T>(use: (file: string) => T): T;
-  /** Replaces the tables with those of a snapshot. `swapKeys` must run while no view names the table of the keys. */
+  /**
+   * Replaces the tables with those of a snapshot. It calls `swapKeys`, which replaces `kv`, while no view names that
+   * table.
+   */
   install(items: Iterable<TableItem>, swapKeys: () => void): void;
   checkpoint(): Omit<Checkpoint, 'at'>;
-  /** Called after a rollback. */
+  /** Drops what is cached in memory, after a rollback. */
   forget(): void;
   close(): void;
 }

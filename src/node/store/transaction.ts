@@ -1,15 +1,20 @@
+/**
+ * The transaction of one database during a *turn*, in which a node handles one batch of inputs. It begins lazily: the
+ * first read opens a read transaction, and the first write ends that and begins one for writing. So a turn that only
+ * reads, as for the heartbeats of an idle node, changes no file and causes no sync.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { assert } from '../../lib/assert.ts';
 import type { TurnState } from '../../replication/store/store-medium.ts';
 import type { DiskState } from './disk.ts';
 
-/** The transaction of one database in a turn. It begins with the first write: a turn that only reads syncs nothing. */
 export interface Transaction {
   /** Call it before every write. */
   write(): void;
   /**
    * Call it before a read. All reads of a turn share one transaction, because a read on its own locks and unlocks the
-   * file, which costs as much as the read. Outside of a turn each read stands on its own.
+   * file: a row takes 2.6 µs that way, and 0.8 µs in a transaction and as an array. Outside of a turn each read stands
+   * on its own.
    */
   read(): void;
   /** The turn has written to this database. */
@@ -71,8 +76,9 @@ export function transactionOf(
 }
 
 /**
- * Makes SQLite throw its own SQLITE_FULL now: the function allows no more pages and then writes more than fits. Without
- * that, writes would still succeed until the free pages are used up.
+ * Simulates a full disk: makes SQLite throw its own SQLITE_FULL now, by allowing no more pages and then writing more
+ * than fits. Without that write, others would succeed until the free pages are used up. The limit is lifted afterwards,
+ * so the checkpoint of a closing file can still write.
  */
 export function throwDiskFull(sql: DatabaseSync): void {
   const read = (pragma: string): number => {

@@ -1,3 +1,9 @@
+/**
+ * A write-ahead journal for the keys of a leaderless node. In the tables, each written key would change pages of its own
+ * in every commit. So a turn (one transaction) that writes 50 keys appends just one record to the journal, and the rows
+ * stay *pending* in memory. Later, all pending rows of one partition *move* to the tables together, and so share their
+ * pages. The tables alone are out of date: each reader must lay the journal over them.
+ */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { partitionOfHash } from '../../replication/store/versions-core.ts';
 import type { VersionPartition } from '../../replication/store/versions.ts';
@@ -12,24 +18,24 @@ import {
 } from './version-records.ts';
 import type { VersionTables } from './version-tables.ts';
 
-/** Each time the journal has grown by this much, its oldest partition moves. So it keeps about 8 MiB of 256 partitions. */
+/**
+ * Each time the journal has grown by this much, the partition that has waited longest moves. With 256 partitions, the
+ * journal keeps about 8 MiB.
+ */
 const charactersPerMove = 32 * 1024;
-/** Such a row fills pages of its own, so the journal would only write it twice. */
+/** A row of this size fills pages of its own, so the journal would only write it twice. Its partition moves at once. */
 const largeCharacters = 4096;
 
-/**
- * Makes all versions of a turn durable in one record. In the tables, each key would change pages of its own in every
- * commit. The rows of a partition move there later and together, and then share their pages.
- */
 export class VersionJournal {
   readonly pending: PendingVersions = new Map();
   readonly #tables: VersionTables;
   readonly #append: StatementSync;
   readonly #trim: StatementSync;
+  /** The id of the open turn's record. */
   #nextId = 1;
   /** The first commit moves a partition, so that the journal of a node that often restarts stays short too. */
-  #grown = charactersPerMove;
-  /** The parts of the open turn's record. */
+  #grownCharacters = charactersPerMove;
+  /** For the open turn's record: the partitions that have moved, and the rows that were written to each other partition. */
   #moved: number[] = [];
   #changed = new Map<number, RecordedRow[]>();
 
@@ -45,7 +51,7 @@ export class VersionJournal {
     if (!this.#changed.has(id)) this.#changed.set(id, []);
   }
 
-  /** It follows the `setPartition` that counts the row. */
+  /** Call `setPartition` first, with totals that include the row. */
   set(row: PendingRow): void {
     const { key, live, text, hash } = row;
     const id = partitionOfHash(hash);
@@ -54,31 +60,35 @@ export class VersionJournal {
     else this.#changed.get(id)!.push([key, live, text]);
   }
 
-  /** Afterwards the tables have the whole partition. */
+  /** Writes the pending changes of a partition to the tables. */
   move(id: number): void {
-    const part = this.pending.get(id);
-    if (part === undefined) return;
-    writePending(this.#tables, id, part);
+    const pendingPart = this.pending.get(id);
+    if (pendingPart === undefined) return;
+    writePending(this.#tables, id, pendingPart);
     this.pending.delete(id);
     this.#changed.delete(id);
-    if (part.since < this.#nextId) this.#moved.push(id);
+    // Earlier records have changes of this partition, which a replay must skip.
+    if (pendingPart.since < this.#nextId) this.#moved.push(id);
   }
 
   /** Writes the record of the turn. */
   save(): void {
     if (this.#changed.size === 0 && this.#moved.length === 0) return;
-    for (; this.#grown >= charactersPerMove; this.#grown -= charactersPerMove) {
+    for (; this.#grownCharacters >= charactersPerMove; this.#grownCharacters -= charactersPerMove) {
       const [oldest] = this.pending.keys();
       if (oldest !== undefined) this.move(oldest);
     }
+
+    // The records before the oldest pending change are no longer needed.
     if (this.#moved.length > 0) {
       const [oldest] = this.pending.values();
       this.#trim.run(oldest?.since ?? this.#nextId);
     }
+
     const record = JSON.stringify(this.#takeRecord());
     this.#append.run(this.#nextId, record);
     this.#nextId += 1;
-    this.#grown += record.length;
+    this.#grownCharacters += record.length;
   }
 
   #takeRecord(): VersionRecord {

@@ -1,3 +1,12 @@
+/**
+ * The format of the journal in which a leaderless node commits its keys before they reach the tables, and its replay.
+ * Each transaction is one JSON record. This one says that partition 3 has moved to the tables, and that "cart" was
+ * written to partition 7:
+ *
+ *     [[3], [[7, digest, rows, live, clock, [["cart", true, text]]]]]
+ *
+ * The replay yields the *pending* changes: those that the tables still lack.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hash48 } from '../../lib/hash.ts';
 import type { RowHashes } from '../../replication/store/store-medium.ts';
@@ -24,9 +33,13 @@ export interface PendingPartition {
 /** By partition, the oldest first. */
 export type PendingVersions = Map<number, PendingPartition>;
 
+/** `live` is false for a deleted key, and `text` has the key's versions. */
 export type RecordedRow = readonly [key: string, live: boolean, text: string];
 
-/** One turn. Earlier records no longer count for the partitions that it has moved to the tables. */
+/**
+ * Earlier records no longer count for the `moved` partitions. `changed` has the new totals of a partition, and its new
+ * rows.
+ */
 export type VersionRecord = readonly [
   moved: readonly number[],
   changed: readonly (readonly [
@@ -68,15 +81,19 @@ function replayRecord(pending: PendingVersions, since: number, [moved, changed]:
   }
 }
 
+/**
+ * Sets the totals of a partition. `since` is the id of the record, and counts only if the partition has no pending
+ * changes yet.
+ */
 export function notePending(
   pending: PendingVersions,
   id: number,
   partition: VersionPartition,
   since: number,
 ): PendingPartition {
-  let part = pending.get(id);
-  if (part === undefined) pending.set(id, (part = { since, partition, rows: new Map() }));
-  else part.partition = partition;
+  const part = pending.get(id) ?? { since, partition, rows: new Map() };
+  part.partition = partition;
+  pending.set(id, part);
   return part;
 }
 

@@ -1,3 +1,8 @@
+/**
+ * The keys of a leaderless node, each a row with its versions as text. Writes go to a journal, and reach the tables
+ * later, one partition at a time. So each read lays the journal's *pending* rows, which are in memory, over the tables:
+ * if the table has "cart" with milk, and the journal has it with eggs, `get` returns eggs. A read never writes.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
@@ -25,18 +30,17 @@ interface Loaded {
   readonly partitions: Map<number, VersionPartition>;
 }
 
-/** The versions of a data.db: its tables, with the newer rows of the journal laid over them. A read never writes. */
 export class VersionRows implements VersionTable {
   readonly hints: HintTable;
   readonly #load: () => Loaded;
   /** Null until the first use, which never comes in a mode with a log. */
   #loaded: Loaded | null = null;
 
-  /** `reading`: `Transaction.read`. */
-  constructor(sql: DatabaseSync, file: string, reading: () => void) {
-    this.hints = hintRows(sql, reading);
+  /** `beginRead` is called before each read, so that the reads of one turn share a transaction. */
+  constructor(sql: DatabaseSync, file: string, beginRead: () => void) {
+    this.hints = hintRows(sql, beginRead);
     this.#load = () => {
-      const tables = versionTables(sql, reading);
+      const tables = versionTables(sql, beginRead);
       const journal = new VersionJournal(sql, file, tables);
       const partitions = loadPartitions(sql);
       for (const [id, { partition }] of journal.pending) partitions.set(id, partition);
@@ -81,6 +85,7 @@ export class VersionRows implements VersionTable {
     journal.set(withHashes(row, hashes, old?.storedDigest ?? this.#readStoredDigest(row.key)));
   }
 
+  /** The journal cannot record a removal, so the key's partition moves to the tables first. */
   remove(key: string): void {
     this.#parts.journal.move(partitionOfHash(hash48(key)));
     this.#parts.tables.remove(key);
@@ -114,6 +119,7 @@ export class VersionRows implements VersionTable {
       .toSorted((a, b) => hash48(a.key) - hash48(b.key));
   }
 
+  /** The sums of the table, in which each pending row replaces the digest of the key's stored row by its own. */
   digests(range: HashRange, step: number): readonly PartDigest[] {
     const { tables } = this.#parts;
     const sums = new Map(tables.digests(range, step));

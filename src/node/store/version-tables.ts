@@ -1,3 +1,10 @@
+/**
+ * The tables in which a leaderless node stores its keys. A row has the key's versions as `text`, a 48-bit `hash` of the
+ * key, and a 48-bit `digest` of the whole row; `live` is 0 for a deleted key. A partition is a range of hashes.
+ *
+ * Anti-entropy compares two nodes by the sums of the digests in such ranges. `digests({ from: 0, width: 1000 }, 100)`
+ * returns a sum for each of the parts 0–99, 100–199, … that has rows. A row with the hash 250 counts in part 2.
+ */
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite';
 import type { VersionTable } from '../../replication/store/store-medium.ts';
 import type { VersionPartition, VersionRow } from '../../replication/store/versions.ts';
@@ -11,15 +18,23 @@ export const versionTablesSchema = `
   create table replab_partition (
     id integer primary key, digest integer not null, rows integer not null, live integer not null, clock text)`;
 
-/** The tables of rows and partitions. They lack the changes that are still in the journal. */
+/**
+ * The sum of the digests modulo 2^48. `sum(digest)` could overflow SQLite's 64 bits beyond 32,768 rows, so the upper and
+ * the lower 24 bits are added up separately. The upper sum is cut to 24 bits and shifted back, and the total is cut to 48.
+ */
+const sumOfUpperHalves = '(sum(digest >> 24) & 0xffffff) << 24';
+const sumOfLowerHalves = 'sum(digest & 0xffffff)';
+const sumOfDigests = `((${sumOfUpperHalves}) + ${sumOfLowerHalves}) & 0xffffffffffff`;
+
+/** The tables lack the newest changes, which are still in the journal (`version-journal.ts`). */
 export type VersionTables = Omit<VersionTable, 'hints' | 'partition' | 'usedPartitions'>;
 
-/** `reading`: `Transaction.read`. */
-export function versionTables(sql: DatabaseSync, reading: () => void): VersionTables {
+/** `beginRead` is called before each read, so that the reads of one turn share a transaction. */
+export function versionTables(sql: DatabaseSync, beginRead: () => void): VersionTables {
   const select = (rest: string) => {
     const statement = sql.prepare(`select key, live, text from replab_version ${rest}`);
     return (...values: readonly SQLInputValue[]): readonly VersionRow[] => {
-      reading();
+      beginRead();
       return statement.all(...values).map(versionOf);
     };
   };
@@ -27,17 +42,17 @@ export function versionTables(sql: DatabaseSync, reading: () => void): VersionTa
   const first = select('order by key limit ?');
   const after = select('where key > ? order by key limit ?');
   const tombstones = select('where hash >= ? and hash < ? and live = 0 order by hash');
+
   const set = sql.prepare(`
     insert into replab_version values (?, ?, ?, ?, ?)
     on conflict do update set digest = excluded.digest, live = excluded.live, text = excluded.text`);
   const remove = sql.prepare('delete from replab_version where key = ?');
   const removeRange = sql.prepare('delete from replab_version where hash >= ? and hash < ?');
-  // The halves of the digests are added separately, because a sum of 32,768 whole ones could overflow.
   const digests = sql.prepare(`
-    select (hash - :start) / :step as part,
-      (((sum(digest >> 24) & 0xffffff) << 24) + sum(digest & 0xffffff)) & 0xffffffffffff as total
+    select (hash - :start) / :step as part, ${sumOfDigests} as total
     from replab_version where hash >= :start and hash < :start + :width group by part order by part`);
   const setPartition = sql.prepare('insert or replace into replab_partition values (?, ?, ?, ?, ?)');
+
   const cache = new RowCache((key) => get(key)[0] ?? null);
   return {
     get: (key) => cache.get(key),
@@ -58,7 +73,7 @@ export function versionTables(sql: DatabaseSync, reading: () => void): VersionTa
     withHash: select('where hash = ?'),
     tombstones: ({ from, width }) => tombstones(from, from + width),
     digests({ from, width }, step) {
-      reading();
+      beginRead();
       // SQLite gets a JavaScript number as a real, and would not round the division.
       const parts = digests.all({ start: BigInt(from), width: BigInt(width), step: BigInt(step) });
       return parts.map(({ part, total }) => [Number(part), Number(total)]);
@@ -70,7 +85,7 @@ const cachedCharacters = 4 * 1024 * 1024;
 /** Stands for the objects around the texts of a row. */
 const rowOverhead = 100;
 
-/** The rows that were read or written lately. A write reads its key several times at each home. */
+/** The rows that were read or written lately, because one write reads its key several times. A full cache is emptied. */
 class RowCache {
   readonly #read: VersionTables['get'];
   readonly #rows = new Map<string, VersionRow | null>();
@@ -82,7 +97,10 @@ class RowCache {
 
   get(key: string): VersionRow | null {
     let row = this.#rows.get(key);
-    if (row === undefined) this.set(key, (row = this.#read(key)));
+    if (row === undefined) {
+      row = this.#read(key);
+      this.set(key, row);
+    }
     return row;
   }
 
@@ -101,12 +119,9 @@ class RowCache {
 }
 
 export function loadPartitions(sql: DatabaseSync): Map<number, VersionPartition> {
-  const rows = sql.prepare('select * from replab_partition').all();
-  return new Map(
-    (rows as unknown as readonly (VersionPartition & { readonly id: number })[]).map(
-      ({ id, ...partition }) => [id, partition],
-    ),
-  );
+  type PartitionRow = VersionPartition & { readonly id: number };
+  const rows = sql.prepare('select * from replab_partition').all() as unknown as readonly PartitionRow[];
+  return new Map(rows.map(({ id, ...partition }) => [id, partition]));
 }
 
 export function versionOf(row: unknown): VersionRow {

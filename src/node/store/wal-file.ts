@@ -1,10 +1,14 @@
-import { tryOr } from '../../lib/try-or.ts';
 /**
- * Reads SQLite's write-ahead log (sqlite.org/fileformat2.html, section 4) and its index in `-shm` (walformat.html). The
- * header has 32 bytes: page size at 8, salts at 16 and 20. A frame has 24 bytes and a page. At 0 it has the number of
- * its page, at 4 the size of the database if it ends a commit, else 0; at 8 and 12 it has the salts of its generation.
+ * Reads SQLite's write-ahead log (sqlite.org/fileformat2.html, section 4) and its index in `-shm` (walformat.html), to
+ * find the commits and their pages. A WAL is a header and then *frames*, each with one page. The byte offsets are:
+ *
+ *     header (32 bytes)           8: the page size     16 to 24: the salts
+ *     frame (24 bytes + a page)   0: the page number   4: not 0 if the frame ends a commit   8 to 16: the salts
+ *
+ * If the third and the fifth frame end a commit, `commits` is [3, 5].
  */
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
+import { tryOr } from '../../lib/try-or.ts';
 
 const headerBytes = 32;
 const frameHeaderBytes = 24;
@@ -74,9 +78,9 @@ export function readCommit(
 
 /** The first `length` bytes of each committed image of a database's first page, oldest first. No file changes. */
 export function readFirstPages(database: string, length: number): readonly Buffer[] {
-  const own = withOpenFile(database, (handle) => readAt(handle, 0, length));
+  const inDatabase = withOpenFile(database, (handle) => readAt(handle, 0, length));
   const wal = readWal(`${database}-wal`);
-  const pages = own === null ? [] : [own];
+  const pages = inDatabase === null ? [] : [inDatabase];
   if (wal === null) return pages;
   return withOpenFile(`${database}-wal`, (handle) => {
     for (let n = 0; n < (wal.commits.at(-1) ?? 0); n += 1) {
@@ -106,6 +110,7 @@ export function bytesOfFrames({ pageSize }: Wal, frames: number): number {
  * index.
  */
 export function checkpointedFrames(shmFile: string, { salts }: Wal): number {
+  // The header of the index has 136 bytes, with the salts at 32, `nBackfill` at 96 and `nBackfillAttempted` at 128.
   const index = tryOr(() => readFileSync(shmFile).subarray(0, 136), null);
   if (index === null) return 0;
   if (index.length < 136 || index.toString('hex', 32, 40) !== salts) return 0;

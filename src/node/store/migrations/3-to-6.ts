@@ -50,7 +50,7 @@ function addPrefix(sql: DatabaseSync, tables: readonly string[]): void {
   for (const table of tables) sql.exec(`alter table ${table} rename to replab_${table}`);
 }
 
-/** A discarded entry keeps its hash: no log continues from it. */
+/** Rewrites the entries that a failover has cut off the log. They keep their hashes, because no log continues from them. */
 function* rewriteDiscarded(sql: DatabaseSync): Iterable<void> {
   const next = sql.prepare(
     'select rowid, entry from replab_discarded where rowid > ? order by rowid limit 1',
@@ -87,7 +87,10 @@ function* moveLog(sql: DatabaseSync): Iterable<void> {
   const first = sql.prepare('select * from log order by idx limit 1');
   const remove = sql.prepare('delete from log where idx = ?');
   const add = sql.prepare('insert into replab_log values (?, ?, ?, ?, ?, ?, ?, ?, ?)');
-  let [oldChain, chain, total] = [zeroChain, zeroChain, 0];
+  // A chain hash covers an entry and all before it. `oldChain` is that of schema 3, and `chain` that of schema 6.
+  let oldChain = zeroChain;
+  let chain = zeroChain;
+  let total = 0;
   for (let found = first.get(); found !== undefined; found = first.get()) {
     const row = found as unknown as OldLogRow;
     const { idx, number, disk, kind, client, seq, result, body } = row;
@@ -95,10 +98,13 @@ function* moveLog(sql: DatabaseSync): Iterable<void> {
     const writes =
       client === null ? null : `[{"client":${JSON.stringify(client)},"seq":${seq},"result":${result}}]`;
     const sealed = sealTexts(chain, { at, wall: unknownWall }, { body, writes });
-    const heading = `${formatPosition(at)}|${client === null ? '' : `${client}#${seq}`}|${result ?? ''}`;
+
     // A damaged entry must not get a hash that fits. It keeps the wrong one, which the node's audit reports.
-    chain = hash48(body, hash48(heading, oldChain)) === row.chain ? sealed.chain : row.chain;
+    const oldHeading = `${formatPosition(at)}|${client === null ? '' : `${client}#${seq}`}|${result ?? ''}`;
+    const isIntact = hash48(body, hash48(oldHeading, oldChain)) === row.chain;
+    chain = isIntact ? sealed.chain : row.chain;
     oldChain = row.chain;
+
     total += sealed.bytes;
     remove.run(idx);
     add.run(idx, number, disk, chain, total, unknownWall, kind, writes, body);

@@ -1,4 +1,8 @@
-/** Brings the files of a disk to today's schema. No node may have the disk open. */
+/**
+ * Brings the files of a disk to today's schema. SQLite's `user_version` is the schema of a file: one with 3 gets the
+ * steps from 3 to 6 and from 6 to 7. After a kill, some files may be old and some new, and the next run does the rest.
+ * No node may have the disk open.
+ */
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -14,7 +18,8 @@ const header = { version: 60, application: 68, length: 72 } as const;
 
 /**
  * The files of a disk that may need a migration. Throws `newer-schema`, or `older-schema` if no step fits. It reads the
- * files without SQLite, which would write beside them even in order to read.
+ * files without SQLite, which would write beside them even in order to read. So the data of a newer replab stay
+ * untouched.
  */
 export function findOlderFiles(disk: string): readonly string[] {
   // The node that opens a missing or unreadable file reports it.
@@ -24,16 +29,20 @@ export function findOlderFiles(disk: string): readonly string[] {
   return names
     .toSorted()
     .map((name) => join(disk, name))
-    .filter((file) => {
-      const versions = tryOr(() => readFirstPages(file, header.length), [])
-        .filter((page) => page.readUInt32BE(header.application) === applicationId)
-        .map((page) => page.readUInt32BE(header.version));
-      const last = versions.at(-1) ?? schemaVersion;
-      if (last !== schemaVersion && !migrationSteps.some(({ from }) => from === last))
-        throw otherSchema(file, last);
-      // The last commit of a WAL may be torn. Only SQLite can tell, so any older version counts.
-      return versions.some((version) => version < schemaVersion);
-    });
+    .filter(mayBeOlder);
+}
+
+function mayBeOlder(file: string): boolean {
+  // The header is on the first page, of which the WAL may have newer images.
+  const versions = tryOr(() => readFirstPages(file, header.length), [])
+    .filter((page) => page.readUInt32BE(header.application) === applicationId)
+    .map((page) => page.readUInt32BE(header.version));
+  const last = versions.at(-1) ?? schemaVersion;
+  if (last !== schemaVersion && !migrationSteps.some(({ from }) => from === last))
+    throw otherSchema(file, last);
+
+  // The last commit of a WAL may be torn. Only SQLite can tell, so any older version counts.
+  return versions.some((version) => version < schemaVersion);
 }
 
 /**

@@ -1,3 +1,11 @@
+/**
+ * pages.db, the SQLite database that physical replication (`--log wal`) copies page by page. On the leader, SQLite
+ * commits a transaction, and `takeCommit` reads its pages from the write-ahead log. A follower closes SQLite, writes
+ * those pages into its own file, and opens SQLite again for the next read.
+ *
+ * The file is only a working copy. data.db has the committed image of each page, from which the file is written again
+ * after a start, a failed transaction or a snapshot.
+ */
 import { createHash } from 'node:crypto';
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync, writeSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
@@ -17,10 +25,6 @@ const setUp = `
 
 const checkpointBytes = 4 * 1024 * 1024;
 
-/**
- * pages.db, the database that a wal log copies. A node changes it in one of two ways: SQLite commits a transaction, and
- * the node reads the pages from the WAL; or the node closes SQLite, and writes pages that it has received.
- */
 export class PageFile {
   readonly path: string;
   readonly #pageSize: number;
@@ -28,7 +32,7 @@ export class PageFile {
   #sql: DatabaseSync | null = null;
   /** The frames of the WAL that were read. */
   #frames = 0;
-  /** The state in which this process left the closed file; null if the file must be written again. */
+  /** The inode, size and time of the closed file as this process left it; null if the file must be written again. */
   #stamp: string | null = null;
 
   constructor(path: string, pageSize: number, readSaved: () => Iterable<Page>) {
@@ -96,11 +100,16 @@ export class PageFile {
     sql?.close();
   }
 
-  /** This also undoes the writes of other programs. */
+  /**
+   * Writes the file again from data.db, unless it is as this process left it. That also undoes the writes of other
+   * programs.
+   */
   #restore(): void {
     if (this.#stamp !== null && this.#stamp === this.#readStamp()) return;
     for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(this.path + suffix, { force: true });
     this.#write('w', this.#readSaved());
+
+    // A new store has no pages yet, and begins with an empty table of keys.
     if (statSync(this.path).size > 0) return;
     const empty = new DatabaseSync(this.path);
     try {

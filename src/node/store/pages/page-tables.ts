@@ -1,3 +1,8 @@
+/**
+ * The keys and the users' tables under physical replication (`--log wal`). They are in a database of their own,
+ * pages.db, and each write is one commit of it. If an UPDATE changes pages 2 and 5, its log entry has the images of
+ * those two pages, and a follower writes them into its own pages.db without running any SQL.
+ */
 import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import type { EntryBody } from '../../../replication/log/entry.ts';
@@ -31,7 +36,6 @@ interface Opened {
   user?: UserConnection;
 }
 
-/** The keys and the users' tables under a wal log. Each write is one commit of pages.db, and its entry has the pages. */
 export class PageTables implements TableStore {
   readonly #data: DataParts;
   readonly #setting: SqlSetting;
@@ -39,7 +43,7 @@ export class PageTables implements TableStore {
   readonly #rows: PageRows;
   #lastOpened: Opened | null = null;
   /** The number of keys that the uncommitted write has added. */
-  #growth = 0;
+  #addedKeys = 0;
 
   constructor(data: DataParts, path: string, setting: SqlSetting) {
     this.#data = data;
@@ -55,7 +59,7 @@ export class PageTables implements TableStore {
       const { sql, keys } = this.#opened;
       if (!sql.isTransaction) sql.exec('begin');
       const old = keys.assign(key, value);
-      this.#growth += growth({ key, old, new: value });
+      this.#addedKeys += growth({ key, old, new: value });
       return old;
     },
     tryChange: () => false,
@@ -78,11 +82,15 @@ export class PageTables implements TableStore {
     return this.#user.read(op);
   }
 
+  /**
+   * Commits pages.db, and returns the body of the log entry. Null, and the write is undone, if the entry would be too
+   * large.
+   */
   commitPages(): PagesBody | null {
     const { sql } = this.#opened;
     const { pageSize } = this.#setting.format;
-    const keys = this.#data.head().keys + this.#growth;
-    this.#growth = 0;
+    const keys = this.#data.head().keys + this.#addedKeys;
+    this.#addedKeys = 0;
     sql.exec('commit');
     const pageCount = sql.prepare('pragma page_count').get()!['page_count'] as number;
     let pages = this.#file.takeCommit();
@@ -91,7 +99,9 @@ export class PageTables implements TableStore {
       this.#file.checkpoint();
       pages = [...this.#file.readPages()];
     }
-    if ((pages.length * pageSize * 4) / 3 > maxEntryBytes) {
+
+    const base64Bytes = (pages.length * pageSize * 4) / 3;
+    if (base64Bytes > maxEntryBytes) {
       this.#file.discard();
       return null;
     }
@@ -138,7 +148,7 @@ export class PageTables implements TableStore {
   }
 
   forget(): void {
-    this.#growth = 0;
+    this.#addedKeys = 0;
     this.#file.discard();
   }
 
@@ -176,6 +186,7 @@ export class PageTables implements TableStore {
     }
   }
 
+  /** Saves the pages in data.db too, in the transaction of the log. */
   #savePages({ pages, keys }: PagesBody): void {
     const head = this.#data.head();
     for (const [page, bytes] of pages) head.digest = this.#rows.save(head.digest, page, bytes);

@@ -1,9 +1,15 @@
+/**
+ * Decides what the SQL of a user may do, so that all its effects can be replicated. While SQLite compiles a statement,
+ * it asks about each action, including those inside triggers and views. `DELETE FROM kv` brings the action DELETE on the
+ * table kv, which is denied with "SQL can only read the table kv."
+ */
 import { constants } from 'node:sqlite';
 import { oneTransaction, reservedNames } from './request-rules.ts';
 
-/** One step that SQLite asks about while it compiles a statement (sqlite.org/c3ref/c_alter_table.html). */
+/** One action that SQLite asks about (sqlite.org/c3ref/c_alter_table.html). */
 export interface SqlAction {
   readonly code: number;
+  /** The two arguments depend on `code`: for READ the table and the column, for PRAGMA its name and its value. */
   readonly first: string;
   readonly second: string;
   readonly database: string;
@@ -73,6 +79,7 @@ function findWriteDenial(
   if (table === 'sqlite_master' || table === 'sqlite_temp_master') return null;
   if (rights === 'read') return 'This request may only read.';
   if (table === 'kv') return keysAreReadOnly;
+  // Only replab's own triggers may write to its tables.
   if (table.startsWith('replab_')) return source.startsWith('replab_') ? null : reservedNames;
   return table === 'sqlite_sequence' && rights !== 'schema'
     ? 'Writes to sqlite_sequence are not replicated.'

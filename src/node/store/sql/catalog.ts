@@ -1,3 +1,8 @@
+/**
+ * Reads the users' schema from SQLite, and works out what is replicated. Normally that is every table, index, view and
+ * trigger. A *publication* (`--publish`) limits it to some tables and columns: if it has only `id` and `name` of `users
+ * (id INTEGER PRIMARY KEY, name TEXT, password TEXT)`, followers get a table with those two columns and that key.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import type { ColumnValue, Row } from '../../../replication/log/entry.ts';
@@ -13,7 +18,10 @@ export interface SchemaObject {
   /** The table of an index or a trigger. */
   readonly table: string;
   readonly create: string;
-  /** True for a trigger that is set aside in `pausedTriggers`. */
+  /**
+   * True for a trigger that is set aside in the table `pausedTriggers`, so that it does not fire while the node applies
+   * rows.
+   */
   readonly isPaused: boolean;
 }
 
@@ -22,7 +30,10 @@ export interface ReplicatedTable extends TableShape {
   readonly create: string;
   /** A name for the rowid that no column hides; null if the table has no rowid. */
   readonly rowid: string | null;
-  /** Whether rowids travel beside the rows: not if a column has them, and not under `publish`. */
+  /**
+   * Whether log entries carry the rowid of each row. They need not if the primary key is the rowid, and do not under
+   * `--publish`.
+   */
   readonly copiesRowids: boolean;
 }
 
@@ -81,25 +92,33 @@ function readTable(
     .prepare(`pragma main.table_xinfo(${quoteName(name)})`)
     .all() as unknown as readonly ColumnInfo[];
   const { wr: withoutRowid, strict } = sql.prepare(`pragma main.table_list(${quoteName(name)})`).get()!;
-  const kept = all.filter((one) => one.hidden === 0 && (published?.includes(one.name.toLowerCase()) ?? true));
-  if (kept.length === 0) return null;
+  const replicated = all.filter(
+    (column) => column.hidden === 0 && (published?.includes(column.name.toLowerCase()) ?? true),
+  );
+  if (replicated.length === 0) return null;
+
+  // The primary key counts only if all its columns are replicated.
   const primary = all.filter(({ pk }) => pk > 0).toSorted((a, b) => a.pk - b.pk);
-  const key = primary.every((one) => kept.includes(one)) ? primary.map((one) => one.name) : [];
-  const isHidden = (alias: string): boolean => all.some((one) => one.name.toLowerCase() === alias);
-  const rowid =
-    withoutRowid === 1 ? null : (['rowid', '_rowid_', 'oid'].find((alias) => !isHidden(alias)) ?? null);
-  const shape = { name, columns: kept.map((one) => one.name), key, rowid };
+  const key = primary.every((column) => replicated.includes(column))
+    ? primary.map((column) => column.name)
+    : [];
+  const rowid = withoutRowid === 1 ? null : findRowidName(all);
+  const shape = { name, columns: replicated.map((column) => column.name), key, rowid };
+
   // Only an INTEGER PRIMARY KEY needs no index, because it is the rowid.
   const indexes = sql.prepare(`pragma main.index_list(${quoteName(name)})`).all();
   const keyIsRowid = key.length > 0 && indexes.every(({ origin }) => origin !== 'pk');
   if (publication === null) return { ...shape, create, copiesRowids: rowid !== null && !keyIsRowid };
+
+  // A published table gets a definition of its own, with only its columns and its key.
   const typeOf = ({ type, pk }: ColumnInfo): string => {
     // In a table that is not strict, the type ANY would convert text to numbers.
     if (strict === 1 && type === 'ANY') return '';
+    // A lone key column of the type INTEGER would become the rowid, which it is not here. INT does not.
     const wouldBeRowid = pk > 0 && key.length === 1 && !keyIsRowid && type.toUpperCase() === 'INTEGER';
     return wouldBeRowid ? ' INT' : ` ${type}`.trimEnd();
   };
-  const parts = kept.map((one) => quoteName(one.name) + typeOf(one));
+  const parts = replicated.map((column) => quoteName(column.name) + typeOf(column));
   if (key.length > 0) parts.push(`primary key (${key.map(quoteName).join(', ')})`);
   const options = withoutRowid === 1 && key.length > 0 ? ' without rowid' : '';
   return {
@@ -109,7 +128,16 @@ function readTable(
   };
 }
 
-/** The part of the schema that is in the digest, and that `diff` compares. */
+/** SQLite has three names for the rowid, and a column can hide each. Null if all are hidden. */
+function findRowidName(columns: readonly ColumnInfo[]): string | null {
+  const taken = columns.map(({ name }) => name.toLowerCase());
+  return ['rowid', '_rowid_', 'oid'].find((alias) => !taken.includes(alias)) ?? null;
+}
+
+/**
+ * The part of the schema that is in the digest, and that `diff` compares. For a table that is only the names, without
+ * the types and constraints.
+ */
 export function describeObject(object: ReplicatedTable | SchemaObject): string {
   return 'columns' in object
     ? `table ${JSON.stringify([object.name, ...object.columns])}`

@@ -1,4 +1,8 @@
-/** The limits that the text of a request and the schema show. `authorizer.ts` has those that only SQLite can see. */
+/**
+ * Refuses SQL that could not be replicated, as far as the text of a request or the schema shows that. For example,
+ * `INSERT OR ROLLBACK` is refused, because it would undo the writes of other clients in the same transaction.
+ * `authorizer.ts` has the limits that only SQLite can see.
+ */
 import type { ColumnValue } from '../../../replication/log/entry.ts';
 import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import {
@@ -30,19 +34,19 @@ export function parseRequest({ sql, params = [] }: SqlText): readonly BoundState
       'sql-not-allowed',
       'No transaction is open. Each request commits by itself, unless it has --hold.',
     );
-  let taken = 0;
+  let paramCount = 0;
   const statements = splitStatements(sql).map((statement, i, all) => {
     const why = findBrokenLimit(statement);
     if (why !== null) throw new SqlRefusal('sql-not-allowed', why);
-    const from = taken;
-    taken += countParameters(statement);
-    return { ...statement, params: params.slice(from, taken), number: all.length > 1 ? i + 1 : null };
+    const from = paramCount;
+    paramCount += countParameters(statement);
+    return { ...statement, params: params.slice(from, paramCount), number: all.length > 1 ? i + 1 : null };
   });
   if (statements.length === 0) throw new SqlRefusal('sql-error', 'the request has no statement');
-  if (taken !== params.length)
+  if (paramCount !== params.length)
     throw new SqlRefusal(
       'sql-error',
-      `the number of ? is ${taken}, but the number of values is ${params.length}`,
+      `the number of ? is ${paramCount}, but the number of values is ${params.length}`,
     );
   return statements;
 }
@@ -68,12 +72,15 @@ export function checkSchema({ objects, tables }: Catalog): void {
   };
   if (objects.some(({ name }) => name.toLowerCase() === 'json_each'))
     refuse('The name json_each would hide a function that replab needs.');
-  const nameless = tables.find(
+  // Without a key, a row is found by its rowid, unless columns have taken all three names: rowid, _rowid_ and oid.
+  const hidesRowid = tables.find(
     ({ rowid, key, columns }) => rowid === null && key.length === 0 && columns.includes('oid'),
   );
-  if (nameless !== undefined) refuse(`The columns of ${nameless.name} hide all names of its rowid.`);
+  if (hidesRowid !== undefined) refuse(`The columns of ${hidesRowid.name} hide all names of its rowid.`);
+
   const wide = tables.find(({ columns }) => columns.length > maxColumns);
   if (wide !== undefined) refuse(`The table ${wide.name} has more than ${maxColumns} columns.`);
+
   const triggers = objects.filter(({ type }) => type === 'trigger').map(readTrigger);
   const looping = triggers.find((trigger) => trigger.precedesChange && reachesOwnTable(trigger, triggers));
   if (looping !== undefined)
@@ -87,6 +94,7 @@ interface TriggerFacts {
   readonly table: string;
   /** It runs before an update or a delete. The old values that later triggers see may then be out of date. */
   readonly precedesChange: boolean;
+  /** The tables that its body writes to. */
   readonly writes: readonly string[];
 }
 
@@ -94,16 +102,25 @@ function readTrigger({ name, table, create }: SchemaObject): TriggerFacts {
   const tokens = tokenizeSql(create);
   const event = tokens.findIndex((token) => isKeyword(token, 'insert', 'update', 'delete'));
   const body = tokens.slice(event + 1);
-  const writes = body.flatMap((token, i) => {
-    if (isKeyword(token, 'into')) return body[i + 1]?.text ?? [];
-    if (!isKeyword(token, 'update', 'delete')) return [];
-    const offset = isKeyword(token, 'delete') ? 2 : isKeyword(body[i + 1], 'or') ? 3 : 1;
-    return body[i + offset]?.text ?? [];
-  });
+
+  const writes: string[] = [];
+  for (const [i, token] of body.entries()) {
+    // The table follows INTO, DELETE FROM, UPDATE, or UPDATE OR and a conflict clause.
+    let offset: number;
+    if (isKeyword(token, 'into')) offset = 1;
+    else if (isKeyword(token, 'delete')) offset = 2;
+    else if (isKeyword(token, 'update')) offset = isKeyword(body[i + 1], 'or') ? 3 : 1;
+    else continue;
+    const written = body[i + offset];
+    if (written !== undefined) writes.push(written.text);
+  }
+
+  // A trigger without AFTER or INSTEAD OF runs before its event.
   const precedesChange = !isKeyword(tokens[event], 'insert') && !isKeyword(tokens[event - 1], 'after', 'of');
   return { name, table: table.toLowerCase(), precedesChange, writes };
 }
 
+/** Whether a trigger writes to its own table, directly or through other triggers. */
 function reachesOwnTable(trigger: TriggerFacts, all: readonly TriggerFacts[]): boolean {
   const reached = new Set(trigger.writes);
   for (const table of reached)

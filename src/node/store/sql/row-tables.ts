@@ -1,3 +1,12 @@
+/**
+ * Turns an SQL request into a log entry on the leader, and applies such an entry on a follower. Under a logical or
+ * trigger log, `UPDATE t SET n = n + 1` becomes an entry with the changed rows; under a statement log, one with the
+ * statement. The users' tables are in data.db with the log, and each request is a savepoint in the transaction that
+ * changes both.
+ *
+ * A *draft* (`--log-order commit`) stands for a transaction that overlaps others. It runs and is rolled back, and its
+ * later commit writes its rows, if they still have their old values.
+ */
 import { DatabaseSync } from 'node:sqlite';
 import { rmSync, statSync } from 'node:fs';
 import { addHash, hash48, type Hash48 } from '../../../lib/hash.ts';
@@ -42,7 +51,6 @@ interface Logged {
   readonly body: EntryBody | null;
 }
 
-/** The users' tables under a logical, statement or trigger log. One transaction changes them and the log. */
 export class RowTables implements TableStore {
   readonly #data: DataParts;
   readonly #setting: SqlSetting;
@@ -54,14 +62,15 @@ export class RowTables implements TableStore {
     this.#setting = setting;
   }
 
-  execute(op: SqlWriteOp, given?: RequestValues): OrRefused<Logged> {
+  /** `presets` has the time and the random seed for the request, if the caller has chosen them. */
+  execute(op: SqlWriteOp, presets?: RequestValues): OrRefused<Logged> {
     const { draft } = op;
     if (draft !== undefined) return this.#commitDraft(op, draft);
     const { kind, replacesValues, publication } = this.#setting.format;
     const { repeatsStatements } = logKinds[kind];
     return this.#transact(!repeatsStatements, (request): Logged => {
       const sequences = replacesValues ? readSequences(this.#data.sql) : [];
-      const { result, values } = this.#runRequest(request, op, { values: given });
+      const { result, values } = this.#runRequest(request, op, { values: presets });
       if (repeatsStatements)
         return { result, body: describeStatement(op, replacesValues ? { ...values, sequences } : undefined) };
       // A write to a table that is not published needs an entry too, so that a repetition is recognised.
@@ -101,6 +110,10 @@ export class RowTables implements TableStore {
     return this.#parts.connection.read(op);
   }
 
+  /**
+   * Returns why the entry cannot be applied, or null. A statement's entry does not say how many rows it changed: as in
+   * MySQL, only an error halts a follower, and the digest shows other differences.
+   */
   apply(body: EntryBody): string | null {
     const work = (request: TableTransaction): object => {
       if (body.kind === 'rows' || body.kind === 'changes') request.writeRows(body.changes);
@@ -119,13 +132,19 @@ export class RowTables implements TableStore {
     return this.#parts.connection.catalog.costly;
   }
 
-  /** Only this connection sees what the turn has written, so that case needs a copy. */
+  /**
+   * Gives another process a file with the present data. Only this connection sees uncommitted writes, so these need a
+   * copy.
+   */
   lendFile<T>(use: (file: string) => T): T {
     const { sql, file, transaction } = this.#data;
     return transaction.begun ? withScratchCopy(sql, `${file}-scratch`, this.#setting, use) : use(file);
   }
 
-  /** Each status asks for it. The schema changes only through the parts, which then have a new catalog. */
+  /**
+   * A hash of the types and constraints of the tables, which the digest lacks. Each status asks for it, so it is cached
+   * until the connection has a new catalog.
+   */
   hashTableDefinitions(): Hash48 {
     const catalog =
       this.#lazyParts?.connection.catalog ??
@@ -171,8 +190,9 @@ export class RowTables implements TableStore {
   }
 
   /**
-   * Runs `work` in a savepoint, so that a mistake undoes nothing of other clients. `retry` fails the turn if the disk is
-   * full, because an entry must not count as a misfit for that.
+   * Runs `work` in a savepoint, so that an error undoes nothing of other clients. `keepsSteps` collects the changed rows
+   * and schema statements for an entry. With `retry`, a full disk fails the whole turn, because it is no reason to halt
+   * a follower.
    */
   #transact<T>(
     keepsSteps: boolean,
@@ -207,16 +227,20 @@ export class RowTables implements TableStore {
   #runRequest(
     request: TableTransaction,
     text: SqlText,
-    given: { readonly values?: RequestValues | undefined; readonly overlaps?: true } = {},
+    presets: { readonly values?: RequestValues | undefined; readonly overlaps?: true } = {},
   ) {
     const { connection, format } = this.#parts;
     const parsed = parseRequest(text);
-    const values = connection.beginRequest(parsed, given.values);
+    const values = connection.beginRequest(parsed, presets.values);
     const statements = parsed.map((statement) => request.run(statement));
-    const warnings = listSqlWarnings(connection, parsed, format, given.overlaps);
+    const warnings = listSqlWarnings(connection, parsed, format, presets.overlaps);
     return { values, result: { kind: 'sql', statements, warnings } satisfies SqlResult };
   }
 
+  /**
+   * Applies an entry that changes the schema. Each step is a statement or a changed row; consecutive rows are written
+   * together.
+   */
   #repeatSteps(request: TableTransaction, steps: readonly (string | RowChange)[]): void {
     let rows: RowChange[] = [];
     for (const step of steps) {
@@ -231,7 +255,10 @@ export class RowTables implements TableStore {
     if (rows.length > 0) request.writeRows(rows);
   }
 
-  /** Replaced values cannot make an overlapping statement safe. So `replace-values` logs its rows, as MySQL's mixed log does. */
+  /**
+   * `replace-values` logs the time and the seed with a statement, but that cannot make an overlapping statement safe. So
+   * it logs the rows instead, as MySQL's mixed log does.
+   */
   #commitDraft(op: SqlText, { schema, changes, result }: SqlDraft): OrRefused<Logged> {
     const { kind, replacesValues } = this.#setting.format;
     const committed = this.#transact(true, (request): Logged => {
@@ -248,6 +275,7 @@ export class RowTables implements TableStore {
     };
   }
 
+  /** Shows whether the schema has changed between a draft and its commit. */
   #hashDefinitions(): Hash48 {
     return this.#parts.connection.catalog.objects.reduce(
       (sum, { create }) => addHash(sum, hash48(create)),

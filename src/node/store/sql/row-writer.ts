@@ -1,3 +1,8 @@
+/**
+ * Applies the row changes of log entries to one table. For the change from (1, 'Ann') to (1, 'Bob'), it finds the row by
+ * its rowid or key, checks that the row still is (1, 'Ann'), and updates it. If the row differs or is missing, it
+ * throws.
+ */
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
 import type { ColumnValue, Row, RowChange } from '../../../replication/log/entry.ts';
 import { describeMisfit } from '../../../replication/store/rows.ts';
@@ -9,7 +14,6 @@ import { SqlRefusal } from './refusal.ts';
 /** A table without a key is searched by its first columns, because an expression has a limited depth. */
 const searchedColumns = 32;
 
-/** Makes the changes of entries in one table. */
 export class RowWriter {
   readonly #table: ReplicatedTable;
   readonly #searched: readonly string[];
@@ -23,33 +27,35 @@ export class RowWriter {
     const name = `main.${quoteName(table.name)}`;
     const names = columns.map(quoteName);
     const written = copiesRowids ? [...names, rowid!] : names;
-    const handle = rowid === null ? key.map(quoteName) : [rowid];
-    const match = (list: readonly string[]): string => list.map((one) => `${one} is ?`).join(' and ');
-    const select = `select ${[...names, ...handle].join()} from ${name} where`;
+    // The columns that identify a row once it is found: its rowid, or its key in a table without one.
+    const locator = rowid === null ? key.map(quoteName) : [rowid];
+    const match = (list: readonly string[]): string => list.map((column) => `${column} is ?`).join(' and ');
+    const select = `select ${[...names, ...locator].join()} from ${name} where`;
     this.#table = table;
     this.#searched = key.length > 0 ? key : columns.slice(0, searchedColumns);
-    this.#find = sql.prepare(`${select} ${match(copiesRowids ? handle : this.#searched.map(quoteName))}`);
-    // OR ABORT overrules the conflict clauses of the table, which would hide a misfit.
+    this.#find = sql.prepare(`${select} ${match(copiesRowids ? locator : this.#searched.map(quoteName))}`);
+    // OR ABORT overrules the conflict clauses of the table, which would hide that a change does not apply.
     this.#insert = sql.prepare(
       `insert or abort into ${name} (${written.join()}) values (${written.map(() => '?').join()})`,
     );
     this.#update = sql.prepare(
-      `update or abort ${name} set ${written.map((one) => `${one} = ?`).join()} where ${match(handle)}`,
+      `update or abort ${name} set ${written.map((column) => `${column} = ?`).join()} where ${match(locator)}`,
     );
-    this.#delete = sql.prepare(`delete from ${name} where ${match(handle)}`);
+    this.#delete = sql.prepare(`delete from ${name} where ${match(locator)}`);
   }
 
-  /** Throws if the change does not fit. */
   write(change: RowChange): void {
-    const { old, new: now, rowids: [oldRowid, newRowid] = [null, null] } = change;
-    if (old === null) return void this.#insert.run(...this.#bindRow(now!, bindValue(newRowid)));
+    const { old, new: newRow } = change;
+    const [oldRowid, newRowid] = change.rowids ?? [null, null];
+    if (old === null) return void this.#insert.run(...this.#bindRow(newRow!, bindValue(newRowid)));
+
     const wanted = this.#table.copiesRowids
       ? [oldRowid]
       : this.#searched.map((column) => (Object.hasOwn(old, column) ? old[column]! : null));
-    const handle = this.#findHandle(old, wanted);
-    if (handle === null) throw new SqlRefusal('sql-error', describeMisfit(change, this.#table.key));
-    if (now === null) this.#delete.run(...handle);
-    else this.#update.run(...this.#bindRow(now, bindValue(newRowid)), ...handle);
+    const locator = this.#findLocator(old, wanted);
+    if (locator === null) throw new SqlRefusal('sql-error', describeMisfit(change, this.#table.key));
+    if (newRow === null) this.#delete.run(...locator);
+    else this.#update.run(...this.#bindRow(newRow, bindValue(newRowid)), ...locator);
   }
 
   #bindRow(row: Row, rowid: SQLInputValue): readonly SQLInputValue[] {
@@ -60,7 +66,7 @@ export class RowWriter {
   }
 
   /** SQLite finds the candidates. It regards 1 and 1.0 as equal, and with NOCASE also `a` and `A`, so this compares again. */
-  #findHandle(old: Row, params: readonly ColumnValue[]): readonly SQLInputValue[] | null {
+  #findLocator(old: Row, params: readonly ColumnValue[]): readonly SQLInputValue[] | null {
     const { columns } = this.#table;
     for (const values of iterateValues(this.#find, params)) {
       const row = rowOfValues(columns, values);

@@ -1,3 +1,9 @@
+/**
+ * Makes SQL's functions for time and random numbers repeatable. A request has one time and one seed, and these
+ * replacements of SQLite's functions use nothing else. So `SELECT random(), datetime('now')` gives the same result
+ * wherever it runs with the same two values. That also covers triggers and the defaults of columns, which a rewrite of
+ * the text would miss.
+ */
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { createRng, type Rng } from '../../../lib/rng.ts';
 import type { ReplacedValues } from '../../../replication/log/entry.ts';
@@ -8,6 +14,7 @@ export type RequestValues = Pick<ReplacedValues, 'wall' | 'seed'>;
 
 /** For each function of SQLite that can read the clock, the index of its first time argument. */
 const timeArguments = { date: 0, time: 0, datetime: 0, julianday: 0, unixepoch: 0, strftime: 1, timediff: 0 };
+/** The functions without arguments that read the clock, and the function of SQLite that formats each result. */
 const clockNames = {
   current_timestamp: 'datetime',
   current_date: 'date',
@@ -15,10 +22,6 @@ const clockNames = {
   now: 'datetime',
 };
 
-/**
- * Replaces SQLite's functions for time and chance by ones that depend only on the values of the request. This also
- * covers triggers and the defaults of columns, which a rewrite of the statement's text would miss.
- */
 export class SqlFunctions {
   /** The functions whose result has depended on the values of the request, or on the node. */
   readonly used = new Set<string>();
@@ -32,14 +35,15 @@ export class SqlFunctions {
     sql.function('randomblob', options, (size) =>
       this.#drawBytes('randomblob', Math.trunc(Number(size)) || 1),
     );
-    for (const [name, first] of Object.entries(timeArguments)) {
+    for (const [name, timeIndex] of Object.entries(timeArguments)) {
       // SQLite keeps its own functions from reading the clock for an index or a generated column. These cannot tell
       // where they are called, so they do not count as deterministic, and SQLite refuses them there.
-      sql.function(name, { ...options, varargs: true }, (...given) => {
-        const values = given.length === first ? [...given, 'now'] : given;
+      sql.function(name, { ...options, varargs: true }, (...args) => {
+        // A call without a time, such as `date()`, means now.
+        const values = args.length === timeIndex ? [...args, 'now'] : args;
         return callBuiltin(
           name,
-          values.flatMap((value, i) => this.#replaceNow(name, value, i - first)),
+          values.flatMap((value, i) => this.#replaceNow(name, value, i - timeIndex)),
         );
       });
     }
@@ -66,14 +70,18 @@ export class SqlFunctions {
     return bytes;
   }
 
-  /** `index` is 0 for the time argument. There, the modifier `subsec` also stands for now. */
+  /**
+   * Replaces an argument that means "now" by the time of the request. `index` is 0 for the time argument. There,
+   * `subsec` also means now, with fractions of a second, so it becomes the time and the modifier `subsec`.
+   */
   #replaceNow(name: string, value: SQLInputValue, index: number): readonly SQLInputValue[] {
     const isTime = index === 0 || (index === 1 && name === 'timediff');
     // SQLite reads a blob as text, and stops at a NUL.
     const text = value instanceof Uint8Array ? Buffer.from(value).toString() : value;
-    const word =
-      isTime && typeof text === 'string' ? /^(now|subsec|subsecond)(?:$|\0)/i.exec(text)?.[1] : undefined;
+    if (!isTime || typeof text !== 'string') return [value];
+    const word = /^(now|subsec|subsecond)(?:$|\0)/i.exec(text)?.[1];
     if (word === undefined) return [value];
+
     this.used.add(name);
     const now = new Date(this.#values.wall).toISOString();
     return word.length === 'now'.length || name === 'timediff' ? [now] : [now, word];

@@ -1,3 +1,11 @@
+/**
+ * Change data capture: finds the rows that statements change in the users' tables. Each table gets TEMP triggers, so an
+ * UPDATE of (1, 'Ann') to (1, 'Bob') reports the table with the old row and the new one. SQLite runs these triggers
+ * before the users' own, so the changes are in order.
+ *
+ * For a trigger log they insert each change into a table, as the triggers of Slony and Bucardo do. Otherwise they call a
+ * JavaScript function, in place of a hook in the storage engine, which node:sqlite does not have.
+ */
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
 import type { ColumnValue, Row, RowChange } from '../../../replication/log/entry.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
@@ -10,18 +18,11 @@ export const changeTableSchema =
 /** A trigger passes all columns of a row to one function, and SQLite allows 1000 arguments. */
 export const maxColumns = 998;
 
-/** A row before or after a change. */
-type Side = readonly [rowid: ColumnValue, row: Row] | null;
+/** A row before or after a change. Null before an insert, and after a deletion. */
+type RowImage = readonly [rowid: ColumnValue, row: Row] | null;
 
 export type ChangeListener = (change: RowChange, table: ReplicatedTable) => void;
 
-/**
- * Finds the rows that statements change in the users' tables, with TEMP triggers. SQLite runs these before the users'
- * own triggers, so the changes are in order.
- *
- * For a trigger log they insert each change into a table, as the triggers of Slony and Bucardo do. Otherwise they call
- * a function, in place of a hook in the storage engine that node:sqlite does not have.
- */
 export class TableCapture {
   readonly #sql: DatabaseSync;
   readonly #hasChangeTable: boolean;
@@ -35,18 +36,22 @@ export class TableCapture {
     this.#sql = sql;
     this.#hasChangeTable = hasChangeTable;
     const options = { varargs: true, useBigIntArguments: true };
-    const sideOf = (source: SQLOutputValue, [rowid, ...values]: readonly SQLOutputValue[]): Side =>
+    // The triggers pass the index of their table in `#tables`, and then the rowid and the columns if there is a row.
+    const imageOf = (tableIndex: SQLOutputValue, [rowid, ...values]: readonly SQLOutputValue[]): RowImage =>
       rowid === undefined
         ? null
-        : [columnValueOf(rowid), rowOfValues(this.#tables![Number(source)]!.columns, values)];
-    let old: Side = null;
-    sql.function('replab_json', options, (source, ...values) => JSON.stringify(sideOf(source, values)));
-    sql.function('replab_old', options, (source, ...values) => {
-      old = sideOf(source, values);
+        : [columnValueOf(rowid), rowOfValues(this.#tables![Number(tableIndex)]!.columns, values)];
+    // The old and the new row need two calls, because together they could have too many arguments.
+    let old: RowImage = null;
+    sql.function('replab_json', options, (tableIndex, ...values) =>
+      JSON.stringify(imageOf(tableIndex, values)),
+    );
+    sql.function('replab_old', options, (tableIndex, ...values) => {
+      old = imageOf(tableIndex, values);
       return null;
     });
-    sql.function('replab_new', options, (source, ...values) => {
-      this.#report(source, old, sideOf(source, values));
+    sql.function('replab_new', options, (tableIndex, ...values) => {
+      this.#report(tableIndex, old, imageOf(tableIndex, values));
       return null;
     });
   }
@@ -55,7 +60,7 @@ export class TableCapture {
   during<T>(tables: readonly ReplicatedTable[], listener: ChangeListener, work: () => T): T {
     if (tables !== this.#tables) {
       this.dropTriggers();
-      for (const [source, table] of tables.entries()) this.#createTriggers(source, table);
+      for (const [tableIndex, table] of tables.entries()) this.#createTriggers(tableIndex, table);
       this.#tables = tables;
     }
     this.#listener = listener;
@@ -84,7 +89,7 @@ export class TableCapture {
     for (const { name } of triggers) this.#sql.exec(`drop trigger temp.${name as string}`);
   }
 
-  #createTriggers(source: number, { name, columns, rowid, copiesRowids }: ReplicatedTable): void {
+  #createTriggers(tableIndex: number, { name, columns, rowid, copiesRowids }: ReplicatedTable): void {
     for (const event of ['insert', 'update', 'delete'] as const) {
       const has = { old: event !== 'insert', new: event !== 'delete' };
       const listValues = (side: 'old' | 'new'): readonly string[] => [
@@ -92,36 +97,34 @@ export class TableCapture {
         ...columns.map((column) => `${side}.${quoteName(column)}`),
       ];
       const call = (method: string, side: 'old' | 'new'): string =>
-        `${method}(${[source, ...(has[side] ? listValues(side) : [])].join()})`;
-      const [old, now] = (['old', 'new'] as const).map((side) =>
-        has[side] ? call('replab_json', side) : 'null',
-      );
+        `${method}(${[tableIndex, ...(has[side] ? listValues(side) : [])].join()})`;
+      const old = has.old ? call('replab_json', 'old') : 'null';
+      const now = has.new ? call('replab_json', 'new') : 'null';
       const body = this.#hasChangeTable
-        ? `insert into replab_change (source, old, new) select ${source}, ${old}, ${now} where ${old} is not ${now}`
+        ? `insert into replab_change (source, old, new) select ${tableIndex}, ${old}, ${now} where ${old} is not ${now}`
         : `select ${call('replab_old', 'old')}; select ${call('replab_new', 'new')}`;
       this.#sql.exec(
-        `create temp trigger replab_row_${source}_${event} after ${event} on main.${quoteName(name)} begin ${body}; end`,
+        `create temp trigger replab_row_${tableIndex}_${event} after ${event} on main.${quoteName(name)} begin ${body}; end`,
       );
     }
   }
 
   #readChangeTable(): void {
-    const parse = (text: SQLOutputValue): Side => JSON.parse(String(text)) as Side;
+    const parse = (text: SQLOutputValue): RowImage => JSON.parse(String(text)) as RowImage;
     const select = this.#sql.prepare(
       'select id, source, old, new from replab_change where id > ? order by id',
     );
-    for (const [id, source, old, now] of iterateValues(select, [this.#lastChange])) {
+    for (const [id, tableIndex, old, now] of iterateValues(select, [this.#lastChange])) {
       this.#lastChange = Number(id);
-      this.#report(source!, parse(old!), parse(now!));
+      this.#report(tableIndex!, parse(old!), parse(now!));
     }
   }
 
-  #report(source: SQLOutputValue, old: Side, now: Side): void {
-    const table = this.#tables![Number(source)]!;
-    const change = { table: table.name, old: old?.[1] ?? null, new: now?.[1] ?? null };
-    this.#listener!(
-      table.copiesRowids ? { ...change, rowids: [old?.[0] ?? null, now?.[0] ?? null] } : change,
-      table,
-    );
+  #report(tableIndex: SQLOutputValue, old: RowImage, now: RowImage): void {
+    const table = this.#tables![Number(tableIndex)]!;
+    const [oldRowid, oldRow] = old ?? [null, null];
+    const [newRowid, newRow] = now ?? [null, null];
+    const change = { table: table.name, old: oldRow, new: newRow };
+    this.#listener!(table.copiesRowids ? { ...change, rowids: [oldRowid, newRowid] } : change, table);
   }
 }

@@ -1,3 +1,10 @@
+/**
+ * Changes the users' tables for one request or log entry, and records the effect as *steps* that another node can
+ * repeat. `ALTER TABLE t ADD c; UPDATE t SET c = 1` gives the ALTER statement, and then each changed row.
+ *
+ * It also updates the digest, from the rows that this node has really stored, even on a follower. Under `--publish`, the
+ * digest covers only the published tables and columns, so that all nodes can be compared.
+ */
 import { addHash, hash48, subtractHash, type Hash48 } from '../../../lib/hash.ts';
 import type { RowChange } from '../../../replication/log/entry.ts';
 import { maxEntryBytes } from '../../../replication/requests/limits.ts';
@@ -27,10 +34,9 @@ export interface TableParts {
 /** A new catalog has new objects for its tables, so no writer outlives a change of the schema. */
 const rowWriters = new WeakMap<ReplicatedTable, RowWriter>();
 
-/** Changes the users' tables for one request or entry, and records the effect. Its methods throw on any mistake. */
+/** Its methods throw on any error; the caller rolls back. */
 export class TableTransaction {
   digest: Hash48;
-  /** The effect as another node can repeat it: statements that change the schema, and rows. */
   readonly steps: (string | RowChange)[] = [];
   readonly #parts: TableParts;
   readonly #keepsSteps: boolean;
@@ -49,7 +55,10 @@ export class TableTransaction {
     return capture.during(connection.catalog.tables, this.#noteChange, () => connection.run(statement));
   }
 
-  /** The rows include those that triggers have written, and have passed their checks. So neither runs again. */
+  /**
+   * Applies the rows of an entry. They include the rows that triggers have written, and have passed their CHECK
+   * constraints, so neither triggers nor checks run again.
+   */
   writeRows(changes: readonly RowChange[]): void {
     const { connection, capture } = this.#parts;
     pauseTriggers(connection);
@@ -77,28 +86,35 @@ export class TableTransaction {
     this.steps.push(step);
   }
 
-  /** No trigger sees the rows of a table that is created, altered or dropped, so these are read. */
+  /** No trigger sees the rows of a table that is created, altered or dropped, so these are read for the digest. */
   #changeSchema(statement: BoundStatement): StatementResult {
     const { connection, capture, format } = this.#parts;
     capture.dropTriggers();
     const before = connection.catalog;
+
+    // `altered` is the table as it was before an ALTER or a DROP. Its rows leave the digest.
     let altered: ReplicatedTable | undefined;
     const result = connection.run(statement, (name) => {
       altered = before.tables.find((table) => table.name === name);
       if (altered !== undefined) this.digest = subtractHash(this.digest, this.#hashRows(altered));
     });
+
+    // `resulting` is the altered or new table afterwards. Its rows enter the digest.
     const after = connection.catalog;
     const isNew = ({ name }: ReplicatedTable): boolean => before.tables.every((table) => table.name !== name);
-    const made = after.tables.find((table) => table.name === altered?.name || isNew(table));
+    const resulting = after.tables.find((table) => table.name === altered?.name || isNew(table));
     this.digest = addHash(subtractHash(this.digest, hashSchema(before)), hashSchema(after));
-    if (made !== undefined) this.digest = addHash(this.digest, this.#hashRows(made));
-    // CREATE TABLE … AS SELECT may give other rows on another node. Under `publish`, the statement may not fit there.
-    if (format.publication !== null || (made !== undefined && altered === undefined))
-      this.#replaceTable(altered, made);
+    if (resulting !== undefined) this.digest = addHash(this.digest, this.#hashRows(resulting));
+
+    // A change of the schema normally travels as its statement. But CREATE TABLE … AS SELECT may give other rows on
+    // another node, and under `--publish` the statement may not fit there. Then the definition and the rows travel.
+    const isCreated = resulting !== undefined && altered === undefined;
+    if (format.publication !== null || isCreated) this.#replaceTable(altered, resulting);
     else if (JSON.stringify(before.objects) !== JSON.stringify(after.objects)) this.#addStep(statement.text);
     return result;
   }
 
+  /** Adds the steps that drop a table and send it again, if its replicated definition has changed. */
   #replaceTable(old: ReplicatedTable | undefined, now: ReplicatedTable | undefined): void {
     if (!this.#keepsSteps || old?.create === now?.create) return;
     if (old !== undefined) this.#addStep(`drop table ${quoteName(old.name)}`);

@@ -1,3 +1,8 @@
+/**
+ * Runs the SQL of users on a connection that replab also uses for its own tables. While a user's statement runs, an
+ * authorizer limits what it may do, and the sizes of values and results are limited. So `SELECT * FROM t` returns rows,
+ * up to `maxResult`, and `PRAGMA journal_mode` is refused. The caller begins and ends the transaction.
+ */
 import { randomBytes } from 'node:crypto';
 import { constants, type DatabaseSync, type StatementSync } from 'node:sqlite';
 import type { ColumnValue } from '../../../replication/log/entry.ts';
@@ -31,10 +36,12 @@ export function drawValues(setting: SqlSetting): RequestValues {
   return { wall: Math.floor(setting.wall()), seed: setting.drawSeed?.() ?? randomBytes(8).toString('hex') };
 }
 
-/** With the results of `replacesRows` and `readsWriteCounters` for the whole schema. */
+/** The schema, with facts that are derived from its text. */
 interface KnownCatalog extends Catalog {
+  /** The names whose use may make a statement run long. */
   readonly costly: CostlyNames;
-  readonly replaces: boolean;
+  /** A constraint or a trigger uses REPLACE. */
+  readonly hasReplace: boolean;
   readonly readsWriteCounters: boolean;
 }
 
@@ -46,7 +53,6 @@ interface Limits {
   length: number;
 }
 
-/** Runs the statements of users on a connection that replab also uses for its own. The caller has the transaction. */
 export class UserConnection {
   readonly sql: DatabaseSync;
   readonly functions: SqlFunctions;
@@ -58,7 +64,8 @@ export class UserConnection {
   #rights: SqlRights | null = null;
   #denial: string | null = null;
   #alteredTable: string | null = null;
-  #room = { ...maxResult };
+  /** The rows and characters that the results of the request may still have. */
+  #resultBudget = { ...maxResult };
 
   constructor(sql: DatabaseSync, setting: SqlSetting) {
     this.sql = sql;
@@ -90,7 +97,7 @@ export class UserConnection {
       this.#catalog = {
         ...catalog,
         costly: findCostlyNames(catalog.objects),
-        replaces: replacesRows(tokens),
+        hasReplace: replacesRows(tokens),
         readsWriteCounters: readsWriteCounters(tokens),
       };
     }
@@ -112,9 +119,9 @@ export class UserConnection {
   beginRequest(statements: readonly BoundStatement[], given?: RequestValues): RequestValues {
     const values = given ?? drawValues(this.#setting);
     this.functions.begin(values);
-    this.#room = { ...maxResult };
-    // Otherwise these functions would describe a write of replab, or of another client. The insert sets the first
-    // one to 0, and the delete of no rows the second one.
+    this.#resultBudget = { ...maxResult };
+    // `last_insert_rowid()` and `changes()` would describe a write of replab, or of another client. The REPLACE sets the
+    // first to 0, and the DELETE of no rows the second.
     if (this.catalog.readsWriteCounters || statements.some(({ tokens }) => readsWriteCounters(tokens)))
       this.sql.exec(`
         create temp table if not exists replab_blank (unused);
@@ -128,7 +135,7 @@ export class UserConnection {
     const isSchema = changesSchema(statement);
     // No trigger sees the delete that REPLACE implies unless triggers are recursive. But then the usual trigger that
     // updates its own row would never end, so they are recursive only where they must be.
-    this.setPragma('recursive_triggers', replacesRows(statement.tokens) || this.catalog.replaces);
+    this.setPragma('recursive_triggers', replacesRows(statement.tokens) || this.catalog.hasReplace);
     this.setPragma('ignore_check_constraints', false);
     const result = this.#run(statement, isSchema ? 'schema' : 'write', onAlter);
     if (isSchema) {
@@ -194,17 +201,18 @@ export class UserConnection {
     const more = this.#asUser(rights, number, () => {
       // A statement with RETURNING has made all its changes before its first row.
       for (const values of iterateValues(prepared, params)) {
-        if (this.#room.rows <= 0 || this.#room.chars <= 0) return true;
+        if (this.#resultBudget.rows <= 0 || this.#resultBudget.chars <= 0) return true;
         const row = values.map(columnValueOf);
         rows.push(row);
-        this.#room.rows -= 1;
-        this.#room.chars -= JSON.stringify(row).length;
+        this.#resultBudget.rows -= 1;
+        this.#resultBudget.chars -= JSON.stringify(row).length;
       }
       return false;
     });
     return { columns, rows, more, changed: 0 };
   }
 
+  /** Runs `work` with a user's rights and limits. `number` names the statement in errors, if the request has several. */
   #asUser<T>(rights: SqlRights, number: number | null, work: () => T): T {
     const { limits } = this.sql as unknown as { readonly limits?: Limits };
     const length = limits?.length ?? 0;

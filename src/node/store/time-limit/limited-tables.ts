@@ -1,3 +1,12 @@
+/**
+ * Puts a time limit on the SQL requests of clients. node:sqlite has no interrupt and no progress handler, a join calls
+ * no JavaScript, and a thread inside SQLite cannot be terminated. So a request that may run long first has a *trial* in
+ * a child process, which kills itself at the limit; the client then gets `sql-time-limit`.
+ *
+ * The trial opens the node's own file, and never commits. For a query, it gives the result. A write that has passed its
+ * trial is then run again by the node. The child starts with the first trial, and ends with its node or after an idle
+ * minute.
+ */
 import { fileURLToPath } from 'node:url';
 import type { EntryBody } from '../../../replication/log/entry.ts';
 import { mayRunLong } from '../../../replication/sql/cost.ts';
@@ -10,17 +19,13 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { maxSqlMemoryBytes } from '../../../replication/requests/limits.ts';
 import { BlockingProcess } from '../blocking-process.ts';
 
-/** The process keeps the time limit itself. This is for one that does not run at all. */
+/** The child enforces the time limit itself. This timeout is for a child that does not respond at all. */
 const silenceMs = 20_000;
 const idleMs = 60_000;
 
 let running: BlockingProcess<TrialOutcome> | null = null;
 let idleTimer: NodeJS.Timeout | undefined;
 
-/**
- * Puts a time limit on the requests of clients. node:sqlite cannot interrupt a statement, so one that may run long runs
- * in a process that can be killed. The node itself runs such a write only after it has ended there.
- */
 export class LimitedTables implements SqlTables {
   readonly #tables: TableStore;
   readonly #setting: SqlSetting;
@@ -76,16 +81,21 @@ export class LimitedTables implements SqlTables {
 
 /** Runs the trial in another process, which starts at its first use. Its locks are free when this function returns. */
 function runTrialProcess(trial: SqlTrial): TrialOutcome {
-  // A process that someone has killed must not count against the statement.
-  if (!running?.ask({}, silenceMs) && !restart().ask({}, silenceMs)) {
+  // An empty request checks that the child lives. One that someone has killed must not count against the statement.
+  const pingReply = running?.ask({}, silenceMs) ?? restart().ask({}, silenceMs);
+  if (pingReply === null) {
     stop();
     return { ok: false, code: 'turn-failed', detail: 'the node could not start a process for the statement' };
   }
+
   const beganMs = performance.now();
   const outcome = running!.ask(trial, trial.limitMs + silenceMs);
   clearTimeout(idleTimer);
   idleTimer = setTimeout(stop, idleMs).unref();
+
   if (outcome !== null) return outcome;
+
+  // The child has died, and only the time tells at which limit.
   stop();
   if (performance.now() - beganMs >= trial.limitMs)
     return { ok: false, code: 'sql-time-limit', detail: `the limit is ${exactDuration(trial.limitMs)}` };

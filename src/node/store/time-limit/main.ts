@@ -1,4 +1,8 @@
-/** The process that runs the trials of one node. It kills itself at a limit, and when the node has gone. */
+/**
+ * The child process in which a node tries SQL requests that may run long (*trials*), because SQLite cannot be
+ * interrupted. During a trial, a watchdog thread kills the process at the limit of time or memory, or if the node has
+ * gone.
+ */
 import { Worker } from 'node:worker_threads';
 import { maxSqlMemoryBytes } from '../../../replication/requests/limits.ts';
 import { runTrial, type SqlTrial, type TrialOutcome } from './trial.ts';
@@ -30,5 +34,7 @@ function runWatched(trial: SqlTrial): TrialOutcome {
 }
 
 process.on('disconnect', () => process.exit());
-// An empty order asks whether the process runs.
-process.on('message', (order: SqlTrial | object) => process.send!('file' in order ? runWatched(order) : {}));
+// An empty request asks whether the process runs.
+process.on('message', (request: SqlTrial | object) =>
+  process.send!('file' in request ? runWatched(request) : {}),
+);

@@ -62,7 +62,10 @@ export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStat
   readonly have: Readonly<Record<string, number>>;
   readonly sendsTo: readonly string[];
   readonly conflicts: number;
-  /** A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. Older recordings lack it. */
+  /**
+   * A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. Older recordings
+   * lack it.
+   */
   readonly missingAtLeast?: number;
 }
 
