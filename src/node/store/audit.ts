@@ -1,7 +1,7 @@
 /**
- * Checks that a data.db holds exactly what its node wrote. The node updates its digest as it writes, so the digest
- * misses damage and the writes of other programs. If a user changes a value with `sqlite3`, the audit's sum over the
- * rows differs from the stored digest, and it reports "a key or a value is not what its node wrote".
+ * Checks that a data.db holds exactly what its node wrote. The node updates its digest as it writes, so the digest misses
+ * damage and the writes of other programs. If a user changes a value with `sqlite3`, the audit's sum over the rows differs
+ * from the stored digest, and it reports "a key or a value is not what its node wrote".
  *
  * The audit does not replay the log. So it misses a row and a digest that were changed to match each other. Nor does it
  * check node.db, or the config entry and the retry records from before the start of the log. It takes 0.7 s of processor
@@ -71,8 +71,8 @@ function* auditRows(sql: DatabaseSync, file: string, format: LogFormat): Generat
 }
 
 /**
- * Each entry must have the right chain hash, which covers all entries before it, and the right size. `replab_dedupe`
- * must have a row for each applied write that has an idempotency key (an *identified* write), and no other rows.
+ * Each entry must have the right chain hash, which covers all entries before it, and the right size. `replab_dedupe` must
+ * have a row for each applied write that has an idempotency key (an *identified* write), and no other rows.
  */
 function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | null> {
   const { base, baseChain, baseTotal, applied } = loadHead(sql, file);

@@ -1,7 +1,7 @@
 /**
- * A synchronous call into a child process, for code that may hang: `ask(request, 5000)` blocks, and returns the reply,
- * or null after 5 s. A node's step is synchronous, but a child's messages arrive only through an event loop. So a worker
- * thread relays them, and wakes the blocked caller through a flag in shared memory.
+ * A synchronous call into a child process, for code that may hang: `ask(request, 5000)` blocks, and returns the reply, or
+ * null after 5 s. A node's step is synchronous, but a child's messages arrive only through an event loop. So a worker thread
+ * relays them, and wakes the blocked caller through a flag in shared memory.
  */
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 

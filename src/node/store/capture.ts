@@ -1,7 +1,7 @@
 /**
- * The one place that learns of each change of a key. When "a" changes from 1 to 2, it updates the digest of the store,
- * and tells the listeners. A running snapshot listens, to save the old value. `kv-rows.ts` reports the changes; nothing
- * else writes keys, because the users' SQL can only read their table.
+ * The one place that learns of each change of a key. When "a" changes from 1 to 2, it updates the digest of the store, and
+ * tells the listeners. A running snapshot listens, to save the old value. `kv-rows.ts` reports the changes; nothing else
+ * writes keys, because the users' SQL can only read their table.
  */
 import { digestAfterKey, growth, type KeyChange } from '../../replication/store/rows.ts';
 import type { Head } from '../../replication/store/store-medium.ts';
@@ -13,10 +13,7 @@ export interface Capture {
   count(change: KeyChange): void;
   /** Tells the listener of each change, also of one that is rolled back later. Returns a function that ends this. */
   watch(listener: Listener): () => void;
-  /**
-   * Returns a function that sets the digest and the number of keys back to their present values, for the rollback of a
-   * savepoint.
-   */
+  /** Returns a function that restores the present digest and number of keys, for the rollback of a savepoint. */
   mark(): () => void;
 }
 

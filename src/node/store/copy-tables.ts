@@ -1,11 +1,10 @@
 /**
  * Sends and receives snapshots, with which a leader copies its data to a follower. The sender *freezes* its tables. The
- * receiver *stages* the snapshot in a second set of tables in data.db, such as `replab_copy_12_kv`, so the disk needs
- * space for both. The install then renames that table to `kv` in an ordinary transaction, so a crash leaves either the
- * old state or the new one. A copy does not outlive the process at either end; it starts again.
+ * receiver *stages* the snapshot in a second set of tables in data.db, such as `replab_copy_12_kv`, so the disk needs space
+ * for both. The install then renames that table to `kv` in an ordinary transaction, so a crash leaves either the old state
+ * or the new one. A copy does not outlive the process at either end; it starts again.
  *
- * *Leftovers* are the old tables, and those of interrupted copies. Deleting them frees pages, but does not shrink the
- * file.
+ * *Leftovers* are the old tables, and those of interrupted copies. Deleting them frees pages, but does not shrink the file.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { LogFormat } from '../../replication/log/log-kinds.ts';
@@ -28,8 +27,8 @@ const copiedTables = [
   { name: 'replab_log', schema: logSchema, key: 'idx' },
 ] as const;
 /**
- * The users' tables wait here as JSON, and only the install creates them, which takes longer with more rows. They cannot
- * be staged under other names, because their triggers and views contain their names.
+ * The users' tables wait here as JSON, and only the install creates them, which takes longer with more rows. They cannot be
+ * staged under other names, because their triggers and views contain their names.
  */
 const itemTable = {
   name: 'replab_item',

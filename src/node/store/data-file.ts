@@ -1,11 +1,10 @@
 /**
- * Opens data.db, and assembles the parts that work on it. The file holds one shard: its keys, its log, the applied
- * position, and the digest (a hash of all data). One transaction changes them all, so a put and its log entry commit
- * together.
+ * Opens data.db, and assembles the parts that work on it. The file holds one shard: its keys, its log, the applied position,
+ * and the digest (a hash of all data). One transaction changes them all, so a put and its log entry commit together.
  *
- * In WAL mode a commit is one append, and no sync unless durability is `full`. A killed process loses nothing, because
- * the kernel has all that it wrote; only a power failure can lose commits. The locking mode is normal (node.db's is
- * exclusive), so that `sqlite3` can read the file while the node runs.
+ * In WAL mode a commit is one append, and no sync unless durability is `full`. A killed process loses nothing, because the
+ * kernel has all that it wrote; only a power failure can lose commits. The locking mode is normal (node.db's is exclusive),
+ * so that `sqlite3` can read the file while the node runs.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Durability } from '../../model/spec.ts';
@@ -175,8 +174,8 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
 }
 
 /**
- * Undoes `work` if it returns false, as when an entry with several rows does not apply. A client's write of keys needs
- * no savepoint, because it is checked before anything is written.
+ * Undoes `work` if it returns false, as when an entry with several rows does not apply. A client's write of keys needs no
+ * savepoint, because it is checked before anything is written.
  */
 function savepointOf(sql: DatabaseSync, capture: Capture): Medium['atomically'] {
   const set = sql.prepare('savepoint part');
@@ -199,13 +198,13 @@ function savepointOf(sql: DatabaseSync, capture: Capture): Medium['atomically'] 
 const sqliteMaxPages = 4294967294;
 
 /**
- * - Foreign keys are off: a node that applies rows must not repeat their cascades, and SQLite cannot switch them inside
- * a transaction.
+ * - Foreign keys are off: a node that applies rows must not repeat their cascades, and SQLite cannot switch them inside a
+ *   transaction.
  * - The cache has up to 8 MiB. With SQLite's 2 MB, the new pages of the log push out those of the keys.
- * - A checkpoint, which always syncs, comes every 16 MiB of WAL. Puts were a fifth to a third faster than with SQLite's
- * 4 MiB, and the longest turn took no longer.
- * - Unless durability is `full`, the file is created without syncs: a power failure may lose an empty store, as it may
- * lose the last writes. A new store then takes four syncs instead of eleven (12 ms instead of 50 ms on a busy disk).
+ * - A checkpoint, which always syncs, comes every 16 MiB of WAL. Puts were a fifth to a third faster than with SQLite's 4
+ *   MiB, and the longest turn took no longer.
+ * - Unless durability is `full`, the file is created without syncs: a power failure may lose an empty store, as it may lose
+ *   the last writes. A new store then takes four syncs instead of eleven (12 ms instead of 50 ms on a busy disk).
  */
 const setUp = `
   pragma foreign_keys = 0;

@@ -1,7 +1,6 @@
 /**
- * Redistributes the partitions of saved leaderless disks, for a cluster whose nodes have changed since the disks were
- * saved. With the sources {n1's directory: [0, 3], n2's directory: [7]}, a disk ends up with exactly those three
- * partitions.
+ * Redistributes the partitions of saved leaderless disks, for a cluster whose nodes have changed since the disks were saved.
+ * With the sources {n1's directory: [0, 3], n2's directory: [7]}, a disk ends up with exactly those three partitions.
  */
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -12,9 +11,7 @@ import { writePending } from './version-journal.ts';
 import { replayVersionRecords, type PendingVersions } from './version-records.ts';
 import { versionTables } from './version-tables.ts';
 
-/**
- * `sources` maps the directory of each source disk to the partitions to take. No process may have any of the disks open.
- */
+/** `sources` maps the directory of each source disk to the partitions to take. No process may have any of the disks open. */
 export function replacePartitions(dir: string, sources: ReadonlyMap<string, readonly number[]>): void {
   const file = join(dir, dataFileName(0));
   withStoreErrors(file, () => {

@@ -1,8 +1,8 @@
 /**
- * Remembers the results of writes, so that a retry is not carried out twice. A write's idempotency key is its `client`
- * and its sequence number `seq`, and `idx` is its entry in the log. Only a client's newest 128 numbers count
- * (`dedupeWindow`): after seq 200, a retry of 73 is recognised, and one of 72 is not. That depends only on the applied
- * entries, so replicas agree.
+ * Remembers the results of writes, so that a retry is not carried out twice. A write's idempotency key is its `client` and
+ * its sequence number `seq`, and `idx` is its entry in the log. Only a client's newest 128 numbers count (`dedupeWindow`):
+ * after seq 200, a retry of 73 is recognised, and one of 72 is not. That depends only on the applied entries, so replicas
+ * agree.
  *
  * A row outside the window is deleted only when the entry that pushed it out is trimmed from the log. A trimmed entry is
  * never undone, so an undo, which moves the window back, always finds the rows that it needs.
@@ -62,10 +62,7 @@ export function rememberedWriter(sql: DatabaseSync, table: string): (write: Reme
   return ({ client, seq, index, result }) => void add.run(client, seq, index, JSON.stringify(result));
 }
 
-/**
- * For a snapshot: the window of each client as it was at the log index `base`. It skips the older rows without reading
- * them.
- */
+/** For a snapshot: the window of each client as it was at the log index `base`. It skips the older rows without reading them. */
 export function* readWritesUpTo(sql: DatabaseSync, base: number): Generator<RememberedWrite> {
   const nextClient = sql.prepare('select min(client) as client from replab_dedupe where client > ?');
   const window = sql.prepare(`

@@ -1,10 +1,10 @@
 /**
- * Copies the files of a node's disk, and simulates a power failure on them. If a write-ahead log (WAL) has five commits,
- * and only the first three are known to be fsynced, the power failure truncates it after the third. A real one may lose
- * less, because kernels also write data back on their own, but never more.
+ * Copies the files of a node's disk, and simulates a power failure on them. If a write-ahead log (WAL) has five commits, and
+ * only the first three are known to be fsynced, the power failure truncates it after the third. A real one may lose less,
+ * because kernels also write data back on their own, but never more.
  *
- * No process may write to the files: either none has the disk open, or that process is stopped. SQLite recovers from a
- * copy of such files as it does after a kill. `-shm` files are not copied, because SQLite builds this index again.
+ * No process may write to the files: either none has the disk open, or that process is stopped. SQLite recovers from a copy
+ * of such files as it does after a kill. `-shm` files are not copied, because SQLite builds this index again.
  */
 import { constants } from 'node:fs';
 import { copyFile, mkdir, open, readdir, rm, stat, truncate } from 'node:fs/promises';
@@ -22,8 +22,8 @@ async function listFiles(dir: string): Promise<readonly string[]> {
 }
 
 /**
- * The part of a disk that is known to be fsynced: for each WAL, by name, a number of frames. The `salts` change when
- * SQLite starts the WAL anew, and the number then no longer counts.
+ * The part of a disk that is known to be fsynced: for each WAL, by name, a number of frames. The `salts` change when SQLite
+ * starts the WAL anew, and the number then no longer counts.
  */
 export type Synced = Readonly<Record<string, { readonly salts: string; readonly frames: number }>>;
 

@@ -1,6 +1,6 @@
 /**
- * Opens and closes the files of a node's disk. With two shards these are node.db, data.db and data-1.db. Each data file
- * has the keys and the log of one shard. The shards share only node.db, which has the disk's identity and is its lock.
+ * Opens and closes the files of a node's disk. With two shards these are node.db, data.db and data-1.db. Each data file has
+ * the keys and the log of one shard. The shards share only node.db, which has the disk's identity and is its lock.
  *
  * A *turn* is one batch of a replica's inputs, in one transaction. The turns of the shards never overlap, because each
  * begins and ends within one call of the same process.
@@ -38,9 +38,8 @@ export interface DiskOptions {
 /** The simulated faults of a disk. The store calls these functions when it uses the disk. */
 export interface DiskState {
   /**
-   * Called before the first write of a turn, and before a boot is counted. If true, SQLite reports a full disk. A
-   * replica can also ask before it writes, to leave the write out. A disk that is really full does not show here; it
-   * fails the turn.
+   * Called before the first write of a turn, and before a boot is counted. If true, SQLite reports a full disk. A replica
+   * can also ask before it writes, to leave the write out. A disk that is really full does not show here; it fails the turn.
    */
   isFull(): boolean;
   /** Called after the commit of a turn that wrote. A slow disk returns late. */
@@ -74,10 +73,7 @@ export class DiskFiles {
     this.#openFiles(shards, 'count');
   }
 
-  /**
-   * Throws while node.db is closed, because the recovery of another shard has failed halfway. This shard then recovers
-   * too.
-   */
+  /** Throws while node.db is closed, because the recovery of another shard has failed halfway. This shard then recovers too. */
   get node(): OpenNodeFile {
     if (this.#node === null) throw new Error('node.db could not be opened again');
     return this.#node;

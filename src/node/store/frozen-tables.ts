@@ -1,10 +1,10 @@
 /**
- * Reads a consistent snapshot of the keys while writes go on, by copy on write. The reader walks the live table in the
- * order of its keys. If it has reached "m", and a write changes "x" from 1 to 2, the old value is saved in a temporary
- * database, and the reader later returns 1. So taking a snapshot copies nothing up front, and writes nothing to data.db.
+ * Reads a consistent snapshot of the keys while writes go on, by copy on write. The reader walks the live table in the order
+ * of its keys. If it has reached "m", and a write changes "x" from 1 to 2, the old value is saved in a temporary database,
+ * and the reader later returns 1. So taking a snapshot copies nothing up front, and writes nothing to data.db.
  *
- * An open transaction on a second connection would be simpler, but SQLite cannot checkpoint past it. The WAL then grew
- * by 20 KB for each commit, and after 16,000 commits the next checkpoint stopped the node for more than a second.
+ * An open transaction on a second connection would be simpler, but SQLite cannot checkpoint past it. The WAL then grew by 20
+ * KB for each commit, and after 16,000 commits the next checkpoint stopped the node for more than a second.
  */
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { compareText } from '../../lib/text.ts';
@@ -105,8 +105,8 @@ function readPage(table: StatementSync, from: string, before: string | null): Pa
 }
 
 /**
- * The users' tables can change their schema, so they are read through an open transaction after all, which holds
- * checkpoints back. They come first in a snapshot, and the transaction ends with their last row.
+ * The users' tables can change their schema, so they are read through an open transaction after all, which holds checkpoints
+ * back. They come first in a snapshot, and the transaction ends with their last row.
  */
 export function freezeItems(
   file: string,

@@ -1,8 +1,7 @@
 /**
- * The *head* is the summary of a shard that the node keeps in memory: where its log begins and ends, how far it is
- * applied, its epochs, and the digest and number of its keys. If entries up to 100 are trimmed and 120 is the newest,
- * `base` is at 100 and `last` at 120. For both, `chain` is the hash of all entries so far, and `total` their size in
- * bytes.
+ * The *head* is the summary of a shard that the node keeps in memory: where its log begins and ends, how far it is applied,
+ * its epochs, and the digest and number of its keys. If entries up to 100 are trimmed and 120 is the newest, `base` is at
+ * 100 and `last` at 120. For both, `chain` is the hash of all entries so far, and `total` their size in bytes.
  *
  * In the tables, an epoch takes two columns: its `number`, and the `disk` of its leader.
  */

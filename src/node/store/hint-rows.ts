@@ -1,7 +1,6 @@
 /**
  * The table of hints, for the leaderless mode. A hint is a write that this node keeps for a replica that has missed it.
- * `home` is that replica, `text` the key's versions as JSON, and `wall` the time of the last write, by which hints
- * expire.
+ * `home` is that replica, `text` the key's versions as JSON, and `wall` the time of the last write, by which hints expire.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { HintRow, HintTable } from '../../replication/store/versions.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads and writes `kv`, the table of the users' keys and values. Each write yields the old value, which the log entry
- * and the digest need: if "a" is 1, `assign('a', '2')` returns '1'.
+ * Reads and writes `kv`, the table of the users' keys and values. Each write yields the old value, which the log entry and
+ * the digest need: if "a" is 1, `assign('a', '2')` returns '1'.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { asKeyChange, type KeyChange } from '../../replication/store/rows.ts';
@@ -9,8 +9,8 @@ import type { Capture } from './capture.ts';
 
 /**
  * The table has rowids. WITHOUT ROWID would store the values in the B-tree of the keys: a put of 100 bytes took a third
- * longer, and values of 1 KB made the file four times as large. The name has no prefix `replab_`, because the table is
- * the users', and every log entry names it.
+ * longer, and values of 1 KB made the file four times as large. The name has no prefix `replab_`, because the table is the
+ * users', and every log entry names it.
  */
 export const kvSchema = 'create table kv (key text primary key not null, value text not null)';
 
@@ -36,9 +36,9 @@ export function kvStatements(sql: DatabaseSync): KvStatements {
 }
 
 /**
- * UPDATE and DELETE pass the old value to a JavaScript function in their WHERE clause. RETURNING cannot give that value,
- * a SELECT would search the key twice, and for a trigger SQLite copies each page before it changes. The statements run
- * with `get`, because `run` builds a result object.
+ * UPDATE and DELETE pass the old value to a JavaScript function in their WHERE clause. RETURNING cannot give that value, a
+ * SELECT would search the key twice, and for a trigger SQLite copies each page before it changes. The statements run with
+ * `get`, because `run` builds a result object.
  */
 function keyWriter(sql: DatabaseSync): KvTable['assign'] {
   let old: string | null = null;
@@ -58,10 +58,7 @@ function keyWriter(sql: DatabaseSync): KvTable['assign'] {
   };
 }
 
-/**
- * Reports each change to `capture`, which updates the digest. `beginRead` lets the reads of one turn share a
- * transaction.
- */
+/** Reports each change to `capture`, which updates the digest. `beginRead` lets the reads of one turn share a transaction. */
 export function kvRows(sql: DatabaseSync, capture: Capture, beginRead: () => void): KvTable {
   const { get, assign, pairsAfter } = kvStatements(sql);
   const add = sql.prepare('insert into kv values (?, ?) on conflict do nothing');

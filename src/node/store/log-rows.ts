@@ -1,6 +1,6 @@
 /**
- * The replication log as a table, with one row for each entry. The entry at the position 2@n1/7 has `idx` 7, and its
- * epoch in `number` (2) and `disk` (that of n1). `chain` is a hash of the entry and all before it, and `writes` has the
+ * The replication log as a table, with one row for each entry. The entry at the position 2@n1/7 has `idx` 7, and its epoch
+ * in `number` (2) and `disk` (that of n1). `chain` is a hash of the entry and all before it, and `writes` has the
  * idempotency keys of its writes. Trimming deletes the oldest entries, except the newest config entry among them.
  */
 import type { DatabaseSync } from 'node:sqlite';

@@ -1,7 +1,7 @@
 /**
- * Buffers new log entries, and inserts up to 16 with one statement, which halves the cost of a row. A batch has
- * consecutive entries of one epoch and kind. Call `flush` before a statement that must see the buffered entries, and
- * never inside a savepoint.
+ * Buffers new log entries, and inserts up to 16 with one statement, which halves the cost of a row. A batch has consecutive
+ * entries of one epoch and kind. Call `flush` before a statement that must see the buffered entries, and never inside a
+ * savepoint.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
 import type { Entry, Sealed } from '../../replication/log/entry.ts';
@@ -60,11 +60,11 @@ export class LogWriter {
   }
 
   /**
-   * Each row of VALUES is (offset, chain, total, wall, writes, body), which SQLite names column1 to column6. The SELECT
-   * adds the shared values: the first index plus the offset, the epoch and the kind.
+   * Each row of VALUES is (offset, chain, total, wall, writes, body), which SQLite names column1 to column6. The SELECT adds
+   * the shared values: the first index plus the offset, the epoch and the kind.
    *
-   * OR FAIL spares SQLite the copies of pages with which it could undo just this statement. An error fails the whole
-   * turn anyway.
+   * OR FAIL spares SQLite the copies of pages with which it could undo just this statement. An error fails the whole turn
+   * anyway.
    */
   #prepareInsert(): StatementSync {
     const rows = Array.from({ length: this.#rows }, (_, offset) => `(${offset}, ?, ?, ?, ?, ?)`);

@@ -1,11 +1,11 @@
 /**
- * node.db holds the id and the boot count of a disk. For each shard it also has the *promise* (the highest epoch that
- * the node has accepted, as Raft's current term), its vote, and the entries that a failover has cut off its log.
+ * node.db holds the id and the boot count of a disk. For each shard it also has the *promise* (the highest epoch that the
+ * node has accepted, as Raft's current term), its vote, and the entries that a failover has cut off its log.
  *
- * `synchronous=FULL` always, because a promise must survive a power failure. In WAL mode a promise costs one sync
- * instead of the four of a rollback journal; promotions and elections wait for it. With `locking_mode=EXCLUSIVE` the
- * kernel's lock protects all files of the disk until the process ends, however it ends: a second process is refused, and
- * no stale lock remains.
+ * `synchronous=FULL` always, because a promise must survive a power failure. In WAL mode a promise costs one sync instead of
+ * the four of a rollback journal; promotions and elections wait for it. With `locking_mode=EXCLUSIVE` the kernel's lock
+ * protects all files of the disk until the process ends, however it ends: a second process is refused, and no stale lock
+ * remains.
  */
 import { DatabaseSync } from 'node:sqlite';
 import type { DiscardedEntry } from '../../replication/log/discarded.ts';
@@ -120,9 +120,9 @@ export function lockNodeFile(options: NodeFileOptions): LockedNodeFile {
 }
 
 /**
- * Gives a new id to a copy of a disk, or to a disk that lost its last writes. The store refuses a disk with another id
- * than it expects, so a copy is never taken for the original. Its promises stay, and its boots count from 1 again. A
- * file without tables, whose creation was interrupted, has no id and gets none.
+ * Gives a new id to a copy of a disk, or to a disk that lost its last writes. The store refuses a disk with another id than
+ * it expects, so a copy is never taken for the original. Its promises stay, and its boots count from 1 again. A file without
+ * tables, whose creation was interrupted, has no id and gets none.
  */
 export function renameDisk(file: string, disk: DiskId): void {
   withStoreErrors(file, () => {

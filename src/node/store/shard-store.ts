@@ -1,8 +1,7 @@
 /**
- * The store of one shard, and its transactions. A node works in *turns*: it calls `begin`, lets the replica handle a
- * batch of inputs, and calls `commit`, which returns the new log entries. If the turn fails, as on a full disk, the node
- * calls `rollback` and `recover`, which opens the files again. That discards all statements and caches, and counts no
- * boot.
+ * The store of one shard, and its transactions. A node works in *turns*: it calls `begin`, lets the replica handle a batch
+ * of inputs, and calls `commit`, which returns the new log entries. If the turn fails, as on a full disk, the node calls
+ * `rollback` and `recover`, which opens the files again. That discards all statements and caches, and counts no boot.
  */
 import { assert } from '../../lib/assert.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -177,8 +176,8 @@ class ShardStore implements SqliteStore {
 }
 
 /**
- * Commits node.db first, which has the promised epoch. So a crash may leave a promise without the writes of its turn,
- * but never those writes without the promise.
+ * Commits node.db first, which has the promised epoch. So a crash may leave a promise without the writes of its turn, but
+ * never those writes without the promise.
  */
 function commitTurn({ node, state }: DiskFiles, data: DataFile): readonly Entry[] {
   const entries = data.log.fresh();

@@ -4,8 +4,8 @@ import { messageOf } from '../../lib/text.ts';
 /**
  * Why a store cannot be opened.
  * - `foreign-store`: the files are not replab's, or belong to another disk.
- * - `corrupt`: the files are replab's, but damaged or in contradiction to each other, such as node.db without data.db.
- * The store repairs nothing, so the node needs an empty disk (`kill --wipe`, `start`).
+ * - `corrupt`: the files are replab's, but damaged or in contradiction to each other, such as node.db without data.db. The
+ *   store repairs nothing, so the node needs an empty disk (`kill --wipe`, `start`).
  * - `unwritable`: the directory or a file cannot be created, read or written.
  * - `newer-schema`, `older-schema`: a later or an earlier replab wrote them, and this one cannot read them.
  * - `locked`: another process has the store open.

@@ -17,10 +17,7 @@ export interface TableStore extends SqlTables {
   findCostlyNames(): CostlyNames;
   /** Gives `use` a database with the present keys and tables. Another process may lock it, but must not commit. */
   lendFile<T>(use: (file: string) => T): T;
-  /**
-   * Replaces the tables with those of a snapshot. It calls `swapKeys`, which replaces `kv`, while no view names that
-   * table.
-   */
+  /** Replaces the tables with those of a snapshot. It calls `swapKeys`, which replaces `kv`, while no view names that table. */
   install(items: Iterable<TableItem>, swapKeys: () => void): void;
   checkpoint(): Omit<Checkpoint, 'at'>;
   /** Drops what is cached in memory, after a rollback. */

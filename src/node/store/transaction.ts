@@ -1,7 +1,7 @@
 /**
- * The transaction of one database during a *turn*, in which a node handles one batch of inputs. It begins lazily: the
- * first read opens a read transaction, and the first write ends that and begins one for writing. So a turn that only
- * reads, as for the heartbeats of an idle node, changes no file and causes no sync.
+ * The transaction of one database during a *turn*, in which a node handles one batch of inputs. It begins lazily: the first
+ * read opens a read transaction, and the first write ends that and begins one for writing. So a turn that only reads, as for
+ * the heartbeats of an idle node, changes no file and causes no sync.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { assert } from '../../lib/assert.ts';
@@ -12,9 +12,8 @@ export interface Transaction {
   /** Call it before every write. */
   write(): void;
   /**
-   * Call it before a read. All reads of a turn share one transaction, because a read on its own locks and unlocks the
-   * file: a row takes 2.6 µs that way, and 0.8 µs in a transaction and as an array. Outside of a turn each read stands
-   * on its own.
+   * Call it before a read. All reads of a turn share one transaction, because a read on its own locks and unlocks the file:
+   * a row takes 2.6 µs that way, and 0.8 µs in a transaction and as an array. Outside of a turn each read stands on its own.
    */
   read(): void;
   /** The turn has written to this database. */
@@ -76,9 +75,9 @@ export function transactionOf(
 }
 
 /**
- * Simulates a full disk: makes SQLite throw its own SQLITE_FULL now, by allowing no more pages and then writing more
- * than fits. Without that write, others would succeed until the free pages are used up. The limit is lifted afterwards,
- * so the checkpoint of a closing file can still write.
+ * Simulates a full disk: makes SQLite throw its own SQLITE_FULL now, by allowing no more pages and then writing more than
+ * fits. Without that write, others would succeed until the free pages are used up. The limit is lifted afterwards, so the
+ * checkpoint of a closing file can still write.
  */
 export function throwDiskFull(sql: DatabaseSync): void {
   const read = (pragma: string): number => {

@@ -1,7 +1,7 @@
 /**
- * The format of the journal in which a leaderless node commits its keys before they reach the tables, and its replay.
- * Each transaction is one JSON record. This one says that partition 3 has moved to the tables, and that "cart" was
- * written to partition 7:
+ * The format of the journal in which a leaderless node commits its keys before they reach the tables, and its replay. Each
+ * transaction is one JSON record. This one says that partition 3 has moved to the tables, and that "cart" was written to
+ * partition 7:
  *
  *     [[3], [[7, digest, rows, live, clock, [["cart", true, text]]]]]
  *
@@ -36,10 +36,7 @@ export type PendingVersions = Map<number, PendingPartition>;
 /** `live` is false for a deleted key, and `text` has the key's versions. */
 export type RecordedRow = readonly [key: string, live: boolean, text: string];
 
-/**
- * Earlier records no longer count for the `moved` partitions. `changed` has the new totals of a partition, and its new
- * rows.
- */
+/** Earlier records no longer count for the `moved` partitions. `changed` has the new totals of a partition, and its new rows. */
 export type VersionRecord = readonly [
   moved: readonly number[],
   changed: readonly (readonly [
@@ -81,10 +78,7 @@ function replayRecord(pending: PendingVersions, since: number, [moved, changed]:
   }
 }
 
-/**
- * Sets the totals of a partition. `since` is the id of the record, and counts only if the partition has no pending
- * changes yet.
- */
+/** Sets the totals of a partition. `since`, the id of the record, counts only for its first pending change. */
 export function notePending(
   pending: PendingVersions,
   id: number,

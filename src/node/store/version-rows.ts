@@ -1,7 +1,7 @@
 /**
- * The keys of a leaderless node, each a row with its versions as text. Writes go to a journal, and reach the tables
- * later, one partition at a time. So each read lays the journal's *pending* rows, which are in memory, over the tables:
- * if the table has "cart" with milk, and the journal has it with eggs, `get` returns eggs. A read never writes.
+ * The keys of a leaderless node, each a row with its versions as text. Writes go to a journal, and reach the tables later,
+ * one partition at a time. So each read lays the journal's *pending* rows, which are in memory, over the tables: if the
+ * table has "cart" with milk, and the journal has it with eggs, `get` returns eggs. A read never writes.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';

@@ -1,6 +1,6 @@
 /**
- * The tables in which a leaderless node stores its keys. A row has the key's versions as `text`, a 48-bit `hash` of the
- * key, and a 48-bit `digest` of the whole row; `live` is 0 for a deleted key. A partition is a range of hashes.
+ * The tables in which a leaderless node stores its keys. A row has the key's versions as `text`, a 48-bit `hash` of the key,
+ * and a 48-bit `digest` of the whole row; `live` is 0 for a deleted key. A partition is a range of hashes.
  *
  * Anti-entropy compares two nodes by the sums of the digests in such ranges. `digests({ from: 0, width: 1000 }, 100)`
  * returns a sum for each of the parts 0–99, 100–199, … that has rows. A row with the hash 250 counts in part 2.
@@ -19,8 +19,8 @@ export const versionTablesSchema = `
     id integer primary key, digest integer not null, rows integer not null, live integer not null, clock text)`;
 
 /**
- * The sum of the digests modulo 2^48. `sum(digest)` could overflow SQLite's 64 bits beyond 32,768 rows, so the upper and
- * the lower 24 bits are added up separately. The upper sum is cut to 24 bits and shifted back, and the total is cut to 48.
+ * The sum of the digests modulo 2^48. `sum(digest)` could overflow SQLite's 64 bits beyond 32,768 rows, so the upper and the
+ * lower 24 bits are added up separately. The upper sum is cut to 24 bits and shifted back, and the total is cut to 48.
  */
 const sumOfUpperHalves = '(sum(digest >> 24) & 0xffffff) << 24';
 const sumOfLowerHalves = 'sum(digest & 0xffffff)';

@@ -1,6 +1,6 @@
 /**
- * Reads SQLite's write-ahead log (sqlite.org/fileformat2.html, section 4) and its index in `-shm` (walformat.html), to
- * find the commits and their pages. A WAL is a header and then *frames*, each with one page. The byte offsets are:
+ * Reads SQLite's write-ahead log (sqlite.org/fileformat2.html, section 4) and its index in `-shm` (walformat.html), to find
+ * the commits and their pages. A WAL is a header and then *frames*, each with one page. The byte offsets are:
  *
  *     header (32 bytes)           8: the page size     16 to 24: the salts
  *     frame (24 bytes + a page)   0: the page number   4: not 0 if the frame ends a commit   8 to 16: the salts

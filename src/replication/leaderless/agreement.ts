@@ -1,7 +1,7 @@
 /**
- * Judges whether the nodes of a leaderless cluster have the same data. Nodes store different subsets of the keys, so
- * each reports one digest for each peer, over the keys that both store. If n1's digest for n2 is 7 and n2's digest for
- * n1 is 9, the result is "n1 and n2 have different versions of some keys". No node is the reference for the others.
+ * Judges whether the nodes of a leaderless cluster have the same data. Nodes store different subsets of the keys, so each
+ * reports one digest for each peer, over the keys that both store. If n1's digest for n2 is 7 and n2's digest for n1 is 9,
+ * the result is "n1 and n2 have different versions of some keys". No node is the reference for the others.
  */
 import { someOf } from '../../lib/text.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';

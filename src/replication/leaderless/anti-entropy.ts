@@ -1,7 +1,7 @@
 /**
  * Anti-entropy repairs the keys that nobody reads: in a *round*, a node compares its keys with those of its peers, and
- * copies what it lacks. This class starts the rounds, and responds to the rounds of other nodes. With `anti-entropy=1s`,
- * a round starts one second after the last one ended. The operator can also order one, as `replab repair` does.
+ * copies what it lacks. This class starts the rounds, and responds to the rounds of other nodes. With `anti-entropy=1s`, a
+ * round starts one second after the last one ended. The operator can also order one, as `replab repair` does.
  */
 import type { NodeId } from '../node-id.ts';
 import type { MessageInput } from '../protocol.ts';
@@ -52,8 +52,8 @@ export class AntiEntropy {
   }
 
   /**
-   * Responds to a peer's round, or with null if the peer has another layout (the list of the cluster's nodes). The peer
-   * will take over this node's partition clocks, which is safe only if both have stored the partition all the time.
+   * Responds to a peer's round, or with null if the peer has another layout (the list of the cluster's nodes). The peer will
+   * take over this node's partition clocks, which is safe only if both have stored the partition all the time.
    */
   onRepair(from: NodeId, { id, layout, question }: MessageOf<'repair'>): void {
     const { core } = this.#parts;

@@ -1,7 +1,7 @@
 /**
- * Batches the messages of a busy node. If one turn (one batch of inputs) sends n2 five `store` messages, they travel as
- * one `store` with five ids, five keys and five sets of versions, and n2 unbundles it. A fault hits or spares the whole
- * bundle. No message waits for a later turn.
+ * Batches the messages of a busy node. If one turn (one batch of inputs) sends n2 five `store` messages, they travel as one
+ * `store` with five ids, five keys and five sets of versions, and n2 unbundles it. A fault hits or spares the whole bundle.
+ * No message waits for a later turn.
  */
 import { fewWrites } from '../messages/message-notes.ts';
 import type { Effect, Message } from '../protocol.ts';
@@ -40,8 +40,8 @@ interface Group {
 }
 
 /**
- * Replaces the messages that have the same class and receiver by a bundle, at the place of the first. Up to four
- * messages (`fewWrites`) stay apart, so that diagrams show each one.
+ * Replaces the messages that have the same class and receiver by a bundle, at the place of the first. Up to four messages
+ * (`fewWrites`) stay apart, so that diagrams show each one.
  */
 export function bundleMessages(effects: readonly Effect[]): readonly Effect[] {
   if (effects.length <= fewWrites) return effects;

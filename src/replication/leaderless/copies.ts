@@ -1,10 +1,10 @@
 /**
- * Sends a new version of a key to all its natural replicas, and replies to the client when a write quorum has it on
- * disk. With the replicas n1, n2, n3 and w = 2, n1 stores the write, sends `store` to n2 and n3, and replies `ok` at the
- * first `stored`. After `write-timeout` without a quorum, the outcome is unknown, and nothing is rolled back.
+ * Sends a new version of a key to all its natural replicas, and replies to the client when a write quorum has it on disk.
+ * With the replicas n1, n2, n3 and w = 2, n1 stores the write, sends `store` to n2 and n3, and replies `ok` at the first
+ * `stored`. After `write-timeout` without a quorum, the outcome is unknown, and nothing is rolled back.
  *
- * In a sloppy quorum, a fallback node keeps the write as a hint for a replica that is suspected to be down, and counts
- * in that replica's place.
+ * In a sloppy quorum, a fallback node keeps the write as a hint for a replica that is suspected to be down, and counts in
+ * that replica's place.
  */
 import type { NodeId } from '../node-id.ts';
 import { formatPosition } from '../log/position.ts';
@@ -100,8 +100,8 @@ export class WriteCopies {
   }
 
   /**
-   * The nodes of the cluster have changed. An open write begins again, because the replicas that have confirmed it may
-   * soon drop their data.
+   * The nodes of the cluster have changed. An open write begins again, because the replicas that have confirmed it may soon
+   * drop their data.
    */
   onLayout(): void {
     for (const write of this.#waiting.all()) {

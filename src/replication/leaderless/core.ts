@@ -13,15 +13,14 @@ import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 
 /**
- * Operations are numbered from the time of the first one, multiplied by this. No node uses so many numbers in a
- * millisecond, so a replica that is created again in the same process repeats none.
+ * Operations are numbered from the time of the first one, multiplied by this. No node uses so many numbers in a millisecond,
+ * so a replica that is created again in the same process repeats none.
  */
 const idsPerMs = 2 ** 20;
 
 /**
- * The state that all parts of a leaderless replica share: its node, its settings, the placement of keys on nodes
- * (`ring`), and the time. The parts do no I/O: messages, replies and timers are collected here, as the effects of the
- * current step.
+ * The state that all parts of a leaderless replica share: its node, its settings, the placement of keys on nodes (`ring`),
+ * and the time. The parts do no I/O: messages, replies and timers are collected here, as the effects of the current step.
  */
 export class LeaderlessCore extends Outbox<LeaderlessMessage> {
   readonly clusterId: string;

@@ -36,9 +36,7 @@ export class Discards {
     return joined;
   }
 
-  /**
-   * Counts the versions of `before` that `after` lacks, unless `seen` covers them: then they were knowingly overwritten.
-   */
+  /** Counts the versions of `before` that `after` lacks, unless `seen` covers them: then they were knowingly overwritten. */
   noteReplaced(partition: number, before: KeyVersions, seen: VersionVector, after: KeyVersions): void {
     for (const version of before.siblings) {
       if (hasVersion(after, version) || covers(seen, version)) continue;

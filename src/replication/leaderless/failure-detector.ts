@@ -1,7 +1,7 @@
 /**
  * Detects failed nodes by heartbeats, which all nodes send to each other. A node *suspects* a peer that was silent for
- * `election-timeout` plus a random part of up to half of it: with 1 s, for 1 to 1.5 s. The peer's next heartbeat ends
- * the suspicion. Reads and writes do not wait for a suspected node.
+ * `election-timeout` plus a random part of up to half of it: with 1 s, for 1 to 1.5 s. The peer's next heartbeat ends the
+ * suspicion. Reads and writes do not wait for a suspected node.
  */
 import type { NodeId } from '../node-id.ts';
 import type { MessageInput } from '../protocol.ts';

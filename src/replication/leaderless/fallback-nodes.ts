@@ -1,7 +1,7 @@
 /**
- * Chooses the fallback nodes of one read or write in a sloppy quorum. If a key is on n1, n2 and n3, and n2 is suspected
- * to be down, the next unsuspected node in the key's ranking, such as n4, takes part in n2's place. A `StandIn` is such
- * a pair: `{ node: 'n4', home: 'n2' }`. A fallback node replaces only one replica, so that no disk counts twice.
+ * Chooses the fallback nodes of one read or write in a sloppy quorum. If a key is on n1, n2 and n3, and n2 is suspected to
+ * be down, the next unsuspected node in the key's ranking, such as n4, takes part in n2's place. A `StandIn` is such a pair:
+ * `{ node: 'n4', home: 'n2' }`. A fallback node replaces only one replica, so that no disk counts twice.
  */
 import type { NodeId } from '../node-id.ts';
 import type { StandIn } from '../requests/request.ts';
@@ -19,7 +19,7 @@ export class FallbackNodes {
     this.#task = task;
   }
 
-  /** The fallback nodes that have yet to answer, and are not suspected. */
+  /** The fallback nodes that have yet to respond, and are not suspected. */
   get awaited(): readonly StandIn[] {
     return this.#chosen.filter(
       ({ node }) => !this.#responded.includes(node) && !this.#parts.detector.isSuspected(node),
@@ -32,10 +32,7 @@ export class FallbackNodes {
     return { standIns: this.#chosen.filter(({ node }) => this.#responded.includes(node)) };
   }
 
-  /**
-   * Finds a fallback node for each suspected replica that needs one. With `n` per region, it must be in the replica's
-   * region.
-   */
+  /** Finds a fallback node for each suspected replica that needs one: in the same region, if `n` is per region. */
   choose(hasResponded: (replica: NodeId) => boolean): void {
     const { core, detector } = this.#parts;
     const { regionOf } = core.ring;

@@ -1,6 +1,6 @@
 /**
- * Declares what a leaderless cluster adds to a snapshot of its status, and how tables, pictures and reports show that.
- * For example, a replica's field `suspects: ['n2']` becomes the cell "n2" in the column SUSPECTS.
+ * Declares what a leaderless cluster adds to a snapshot of its status, and how tables, pictures and reports show that. For
+ * example, a replica's field `suspects: ['n2']` becomes the cell "n2" in the column SUSPECTS.
  */
 import { objectShape, scalar } from '../../lib/shape.ts';
 import type { Cell, ModeFields, ShownReplica } from '../status/observer.ts';

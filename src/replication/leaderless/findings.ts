@@ -1,7 +1,7 @@
 /**
- * Explains in the status of a leaderless cluster why it refuses operations. If each key is on n1, n2 and n3, w and r are
- * 2, and n1 suspects both others to be down, the finding is "n1 refuses reads and writes: 1 of 3 replicas can be
- * reached, and w and r are 2".
+ * Explains in the status of a leaderless cluster why it refuses operations. If each key is on n1, n2 and n3, w and r are 2,
+ * and n1 suspects both others to be down, the finding is "n1 refuses reads and writes: 1 of 3 replicas can be reached, and w
+ * and r are 2".
  */
 import { someOf } from '../../lib/text.ts';
 import { quorumOf, isRegional, unmetIn } from '../requests/levels.ts';

@@ -1,10 +1,9 @@
 /**
- * Forwards a write to a replica of its key, if this node does not store the key or its disk is full. Only a replica can
- * make the new version, because a version is identified by a counter on the replica's disk.
+ * Forwards a write to a replica of its key, if this node does not store the key or its disk is full. Only a replica can make
+ * the new version, because a version is identified by a counter on the replica's disk.
  *
- * Suppose that n4 forwards a write to n1. If n1 refuses it as `unavailable`, n4 tries n2. If n1 stays silent, the
- * outcome is unknown: n4 neither repeats the message nor tries n2, because that could make a second version of the same
- * write.
+ * Suppose that n4 forwards a write to n1. If n1 refuses it as `unavailable`, n4 tries n2. If n1 stays silent, the outcome is
+ * unknown: n4 neither repeats the message nor tries n2, because that could make a second version of the same write.
  */
 import { nodeList, type NodeId } from '../node-id.ts';
 import type { MessageInput } from '../protocol.ts';

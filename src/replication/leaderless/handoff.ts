@@ -1,7 +1,7 @@
 /**
- * Hinted handoff. A *hint* is a write that this node keeps for a replica that has missed it; the stored field `home`
- * names that replica. Suppose that n4 has 200 hints for n2. Once n4 hears n2 again, it sends the oldest 128, removes
- * them when n2 confirms, and sends the rest. A hint that cannot be delivered expires `hint-ttl` after its last write.
+ * Hinted handoff. A *hint* is a write that this node keeps for a replica that has missed it; the stored field `home` names
+ * that replica. Suppose that n4 has 200 hints for n2. Once n4 hears n2 again, it sends the oldest 128, removes them when n2
+ * confirms, and sends the rest. A hint that cannot be delivered expires `hint-ttl` after its last write.
  */
 import type { NodeId } from '../node-id.ts';
 import type { HintRow } from '../store/versions.ts';
@@ -99,9 +99,7 @@ export class Handoff {
     return delivery;
   }
 
-  /**
-   * If the key has moved away from the hint's node, replaces the hint by hints for the key's replicas, and returns true.
-   */
+  /** If the key has moved away from the hint's node, replaces the hint by hints for the key's replicas, and returns true. */
   #readdressIfMoved(row: HintRow): boolean {
     const { core, keys, hints } = this.#parts;
     const { writers } = core.ring.placeKey(row.key);

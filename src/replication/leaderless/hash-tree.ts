@@ -1,11 +1,11 @@
 /**
- * The Merkle tree with which two nodes find the keys in which they differ, and the side that responds to questions about
- * it. Its four levels are the root, the partitions that both nodes store, buckets, and keys. Partitions and buckets are
- * ranges of key hashes. The store maintains the digests of partitions, and computes those of buckets from an index, only
- * for partitions that differ.
+ * The Merkle tree with which two nodes find the keys in which they differ, and the side that responds to questions about it.
+ * Its four levels are the root, the partitions that both nodes store, buckets, and keys. Partitions and buckets are ranges
+ * of key hashes. The store maintains the digests of partitions, and computes those of buckets from an index, only for
+ * partitions that differ.
  *
- * Equal nodes need one exchange, and a few differing keys at most four. A partition of k keys has about √k buckets: to
- * find one differing key among 1,024, the nodes compare 32 buckets, and then the about 32 keys of one bucket.
+ * Equal nodes need one exchange, and a few differing keys at most four. A partition of k keys has about √k buckets: to find
+ * one differing key among 1,024, the nodes compare 32 buckets, and then the about 32 keys of one bucket.
  */
 import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';

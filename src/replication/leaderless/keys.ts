@@ -1,8 +1,7 @@
 /**
- * Reads and writes the keys of this node in its store, where each key is one row with its versions as JSON. Keys are
- * grouped into 256 partitions, and each partition has a digest. Each change also updates the counts and digests of the
- * node's status: after a write to a partition that n1, n2 and n3 store, n1 has new digests for n2 and n3, but not for
- * n4.
+ * Reads and writes the keys of this node in its store, where each key is one row with its versions as JSON. Keys are grouped
+ * into 256 partitions, and each partition has a digest. Each change also updates the counts and digests of the node's
+ * status: after a write to a partition that n1, n2 and n3 store, n1 has new digests for n2 and n3, but not for n4.
  */
 import { addHash, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
@@ -25,10 +24,7 @@ import type { PartitionSummary } from './stale-replicas.ts';
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
 
-/**
- * The size of the cache of parsed rows: enough for open operations, but small, so that rows seldom outlive a garbage
- * collection.
- */
+/** The cache of parsed rows is just large enough for open operations, so rows seldom outlive a garbage collection. */
 const maxRecentCharacters = 64 * 1024;
 
 export class Keys {
@@ -109,8 +105,8 @@ export class Keys {
   }
 
   /**
-   * Merges the versions of another node into the local ones, and never just overwrites these. `refused`: this node does
-   * not store the key, or its disk is full.
+   * Merges the versions of another node into the local ones, and never just overwrites these. `refused`: this node does not
+   * store the key, or its disk is full.
    */
   join(key: string, versions: KeyVersions, isRepair = false): 'changed' | 'same' | 'refused' {
     const { store, settings, clocks, discards } = this.#core;

@@ -1,7 +1,7 @@
 /**
- * Drops the partitions (groups of keys) that have moved to other nodes. When n4 has joined and has replaced n1 as a
- * replica of partition 7, n1 drops its keys of that partition. If n1 was down during the move, n4 could not copy from
- * it. Then n1 first turns the keys into hints, which are delivered to the partition's replicas.
+ * Drops the partitions (groups of keys) that have moved to other nodes. When n4 has joined and has replaced n1 as a replica
+ * of partition 7, n1 drops its keys of that partition. If n1 was down during the move, n4 could not copy from it. Then n1
+ * first turns the keys into hints, which are delivered to the partition's replicas.
  */
 import { rangeOfPartition } from '../store/versions-core.ts';
 import { takeWithin } from './batch.ts';

@@ -102,10 +102,7 @@ export class LeaderlessLosses {
     if (hasDroppedHints && mayBeOnlyInHints([...earlier.values()], ring)) this.#hasLostHints = true;
   }
 
-  /**
-   * Called at a reset. Until the next round, a report can still have responses from before the reset, which must not
-   * count.
-   */
+  /** Called at a reset. Until the next round, a report can still have responses from before the reset, which must not count. */
   forget(): void {
     this.#replicas.forget();
     this.#stale = new Map();
@@ -135,8 +132,8 @@ export class LeaderlessLosses {
 }
 
 /**
- * True if there were hints for all replicas of some partition, as a write leaves them that has reached only fallback
- * nodes (`standIns`). The loss of other hints shows as a stale replica.
+ * True if there were hints for all replicas of some partition, as a write leaves them that has reached only fallback nodes
+ * (`standIns`). The loss of other hints shows as a stale replica.
  */
 function mayBeOnlyInHints(hints: readonly HintCounts[], ring: Ring): boolean {
   const awaited = new Set(hints.flatMap(({ held }) => Object.keys(held)));

@@ -1,6 +1,6 @@
 /**
- * Describes the messages between leaderless nodes for diagrams, in two steps. While the cluster runs, `takeNote` reduces
- * a message to a compact array for the recording. Later, `explainNote` turns that note into a label:
+ * Describes the messages between leaderless nodes for diagrams, in two steps. While the cluster runs, `takeNote` reduces a
+ * message to a compact array for the recording. Later, `explainNote` turns that note into a label:
  *
  *     message                          note                                label
  *     fetch the key cart               [id, 'cart']                        cart
@@ -27,9 +27,7 @@ import type { LeaderlessMessage } from './message.ts';
 import type { KeyVersions, Sibling } from './siblings.ts';
 
 type VersionNote = readonly [key: string, value: string | null, actor: number, counter: number];
-/**
- * `words` is the key for `fetch` and `forward`, the values for `fetched`, and else a label. Only bundles have `bundled`.
- */
+/** `words` is the key for `fetch` and `forward`, the values for `fetched`, and else a label. Only bundles have `bundled`. */
 type Note = readonly [
   id?: string,
   words?: string | readonly string[],

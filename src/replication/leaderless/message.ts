@@ -1,6 +1,6 @@
 /**
- * The messages between the nodes of a leaderless cluster. A write is `store` and `stored`, a read is `fetch` and
- * `fetched`, and anti-entropy is `repair` and `repaired`. A response has the `id` of its request.
+ * The messages between the nodes of a leaderless cluster. A write is `store` and `stored`, a read is `fetch` and `fetched`,
+ * and anti-entropy is `repair` and `repaired`. A response has the `id` of its request.
  */
 import type { Hash48 } from '../../lib/hash.ts';
 import type { DiskId, NodeId } from '../node-id.ts';

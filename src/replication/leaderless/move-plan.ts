@@ -1,6 +1,6 @@
 /**
- * Plans how keys move when a node joins or leaves. The host (the supervisor or the simulator) calls `next` again and
- * again, and carries out each step. Each phase is a new *layout*, which all running nodes must confirm:
+ * Plans how keys move when a node joins or leaves. The host (the supervisor or the simulator) calls `next` again and again,
+ * and carries out each step. Each phase is a new *layout*, which all running nodes must confirm:
  *
  *     phase     a write needs its quorum among   reads go to        before the next phase
  *     copying   the old and the new replicas     the old replicas   the new replicas pull from the old ones

@@ -1,7 +1,7 @@
 /**
- * Turns the statuses of the built-in leaderless nodes into the report that `replab status` shows. The nodes have no log
- * to compare, so the observer goes by the digests of their keys and by their hints (writes that they keep for other
- * nodes). A healthy cluster gets the summary "each key is on 3 of 3 nodes (w 2, r 2), and all of them agree".
+ * Turns the statuses of the built-in leaderless nodes into the report that `replab status` shows. The nodes have no log to
+ * compare, so the observer goes by the digests of their keys and by their hints (writes that they keep for other nodes). A
+ * healthy cluster gets the summary "each key is on 3 of 3 nodes (w 2, r 2), and all of them agree".
  */
 import { firstLayout } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';

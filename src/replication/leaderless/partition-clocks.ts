@@ -1,11 +1,10 @@
 /**
- * Each replica has a version vector for each partition (a group of keys), which says what it has received there. A
- * version is identified by its *dot*: its *actor*, and the actor's count of writes in the partition. When n1:1, n1:2 and
- * n1:4 have arrived, `applied` is n1:2. Tombstones can be collected once the clocks of all replicas cover them.
+ * Each replica has a version vector for each partition (a group of keys), which says what it has received there. A version
+ * is identified by its *dot*: its *actor*, and the actor's count of writes in the partition. When n1:1, n1:2 and n1:4 have
+ * arrived, `applied` is n1:2. Tombstones can be collected once the clocks of all replicas cover them.
  *
- * This class also issues the dots of this node, which must be unique for ever. An actor is a disk and a *term*. A clock
- * with n1:7 covers all earlier writes of that actor, so a disk begins a new term when it no longer has all that it
- * wrote.
+ * This class also issues the dots of this node, which must be unique for ever. An actor is a disk and a *term*. A clock with
+ * n1:7 covers all earlier writes of that actor, so a disk begins a new term when it no longer has all that it wrote.
  */
 import { actorOf } from '../causality/actor.ts';
 import { noDisk, type DiskId } from '../node-id.ts';
@@ -24,10 +23,7 @@ export interface StoredClock extends PartitionClock {
   readonly disk: DiskId;
   readonly term: number;
   readonly counter: number;
-  /**
-   * Whether the node made the versions of this term as a natural replica, and not as a fallback node. Null: the term has
-   * ended.
-   */
+  /** True if the node wrote this term's versions as a natural replica, false as a fallback node. Null: the term has ended. */
   readonly asHome: boolean | null;
 }
 

@@ -1,12 +1,12 @@
 /**
- * One node's anti-entropy with one peer. It descends the peer's Merkle tree where that differs from its own, and merges
- * the keys at the leaves into its store. The peer changes nothing. If one key differs, the questions are:
+ * One node's anti-entropy with one peer. It descends the peer's Merkle tree where that differs from its own, and merges the
+ * keys at the leaves into its store. A partition's *floor* is the clock that covers its collected tombstones.
  *
- *     root     Which partitions differ from mine?      partition 7
- *     ranges   Which buckets of partition 7 differ?    one bucket (a small partition lists its keys at once)
- *     ranges   Which keys of that bucket differ?       one hash
- *     keys     What are the versions of that key?      the versions
- * A partition's *floor* is the clock that covers the deleted keys whose tombstones a node has collected.
+ *     question   to find one differing key               finds
+ *     root       Which partitions differ from mine?      partition 7
+ *     ranges     Which buckets of partition 7 differ?    one bucket (a small partition lists its keys at once)
+ *     ranges     Which keys of that bucket differ?       one hash
+ *     keys       What are the versions of that key?      the versions
  */
 import type { Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
@@ -25,10 +25,7 @@ import { collectCovered } from './tombstones.ts';
 const rangesAtOnce = 64;
 const keysAtOnce = 512;
 
-/**
- * Work that spans several turns. It yields a question and is resumed with the peer's response, or it yields counts of
- * finished work.
- */
+/** Work of several turns. It yields a question and is resumed with the response, or it yields counts of finished work. */
 export type RepairSteps<T = void> = Generator<RepairQuestion | Partial<RepairCounts>, T, RepairAnswer | null>;
 
 type AnswerTo<Q extends RepairQuestion> = Extract<RepairAnswer, { about: Q['about'] }>;

@@ -1,11 +1,10 @@
 /**
- * Coordinates a quorum read, and read repair. The node fetches a key from all replicas that it does not suspect to be
- * down, and returns the join (the merged versions) of the first r responses. With r = 2, if n1 has "Oslo" and n2 its
- * successor "Lima", the client gets "Lima". Then n1 is sent "Lima", as is any replica whose response comes later and is
- * stale.
+ * Coordinates a quorum read, and read repair. The node fetches a key from all replicas that it does not suspect to be down,
+ * and returns the join (the merged versions) of the first r responses. With r = 2, if n1 has "Oslo" and n2 its successor
+ * "Lima", the client gets "Lima". Then n1 is sent "Lima", as is any replica whose response comes later and is stale.
  *
- * With `read-repair=sync`, the reply waits until enough replicas have stored what it shows. With `sloppy-reads=on`,
- * fallback nodes respond from their hints, in place of suspected replicas. Some writes also begin with a read.
+ * With `read-repair=sync`, the reply waits until enough replicas have stored what it shows. With `sloppy-reads=on`, fallback
+ * nodes respond from their hints, in place of suspected replicas. Some writes also begin with a read.
  */
 import { nodeList, type NodeId } from '../node-id.ts';
 import { isWrite, type Outcome, type Result, type Version } from '../requests/request.ts';
@@ -233,9 +232,7 @@ export class Reads {
     return read.joined;
   }
 
-  /**
-   * Repairs this node's copy if it is stale. Returns the other stale replicas, to which the caller must send the repair.
-   */
+  /** Repairs this node's copy if it is stale. Returns the other stale replicas, to which the caller must send the repair. */
   #startRepair(read: Read): readonly NodeId[] {
     const { task, responses, joined } = read;
     const stale: NodeId[] = [];

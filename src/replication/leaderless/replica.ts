@@ -1,8 +1,7 @@
 /**
- * One node of a leaderless (Dynamo-style) cluster, as a state machine without I/O: `step` takes an input, passes it to
- * the part that handles it, and returns the effects. A client's put with a context, for example, goes to `Writes`, which
- * makes the version, and on to `WriteCopies`. The effects are a `store` for each other replica; a later `stored` yields
- * the reply.
+ * One node of a leaderless (Dynamo-style) cluster, as a state machine without I/O: `step` takes an input, passes it to the
+ * part that handles it, and returns the effects. A client's put with a context, for example, goes to `Writes`, which makes
+ * the version, and on to `WriteCopies`. The effects are a `store` for each other replica; a later `stored` yields the reply.
  */
 import { unreachable } from '../../lib/assert.ts';
 import type { Layout } from '../layout.ts';

@@ -1,8 +1,8 @@
 /**
- * Places keys on nodes. A key belongs to one of 256 partitions, and each partition ranks all nodes. The first n nodes
- * are its *preference list*, and each of these is a *natural replica*. The others are *fallback nodes*. With n = 3 and
- * the ranking n4, n1, n3, n2, the keys are on n4, n1 and n3, and n2 can hold hints for them. With `n` per region, the
- * list has the first nodes of each region.
+ * Places keys on nodes. A key belongs to one of 256 partitions, and each partition ranks all nodes. The first n nodes are
+ * its *preference list*, and each of these is a *natural replica*. The others are *fallback nodes*. With n = 3 and the
+ * ranking n4, n1, n3, n2, the keys are on n4, n1 and n3, and n2 can hold hints for them. With `n` per region, the list has
+ * the first nodes of each region.
  *
  * The hash functions must never change, because stored keys must be found again.
  */
@@ -18,8 +18,8 @@ export function partitionOf(key: string): number {
 }
 
 /**
- * Rendezvous hashing: each member gets a hash for the partition, and the highest come first. So a new member takes over
- * its share of the partitions, and moves nothing else.
+ * Rendezvous hashing: each member gets a hash for the partition, and the highest come first. So a new member takes over its
+ * share of the partitions, and moves nothing else.
  */
 function rankNodes(partition: number, members: readonly NodeId[]): readonly NodeId[] {
   return members
@@ -29,8 +29,8 @@ function rankNodes(partition: number, members: readonly NodeId[]): readonly Node
 }
 
 /**
- * The nodes of one partition. The first four fields all name its preference list, except while a node joins or leaves:
- * then the partition can have an old and a new list.
+ * The nodes of one partition. The first four fields all name its preference list, except while a node joins or leaves: then
+ * the partition can have an old and a new list.
  */
 export interface Placement {
   /** The list whose responses count for a read: the old one until the keys are copied. */

@@ -1,11 +1,11 @@
 /**
  * One round of anti-entropy at one node. In a cluster of three, n1 pulls what it lacks from n2, then from n3, and then
- * collects the tombstones that all replicas are known to have. One peer follows the other, so that a missing key is
- * copied only once.
+ * collects the tombstones that all replicas are known to have. One peer follows the other, so that a missing key is copied
+ * only once.
  *
- * Each of these jobs is a generator, which yields questions for the peer, and which this class resumes with the
- * responses. A pull fails if the peer is silent, or has another disk or another list of nodes, or if the local disk is
- * full. The keys that were copied by then stay.
+ * Each of these jobs is a generator, which yields questions for the peer, and which this class resumes with the responses. A
+ * pull fails if the peer is silent, or has another disk or another list of nodes, or if the local disk is full. The keys
+ * that were copied by then stay.
  */
 import { utf8Bytes } from '../../lib/text.ts';
 import type { NodeId } from '../node-id.ts';

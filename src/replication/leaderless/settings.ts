@@ -70,10 +70,7 @@ export function leaderlessSettings(options: ModeOptions, members: readonly NodeI
   };
 }
 
-/**
- * Whether tombstones are collected once clocks show that all replicas have them. Under `lww` and `single`, `safe` keeps
- * them all.
- */
+/** Whether tombstones are collected once clocks show that all replicas have them. Never under `lww` and `single`. */
 export function collectsByClock({ tombstones, versions }: LeaderlessSettings): boolean {
   return tombstones === 'safe' && versionRules[versions].isCollectable;
 }

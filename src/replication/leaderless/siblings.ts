@@ -1,6 +1,6 @@
 /**
- * The versions of one key, and how two copies of them are joined (merged), with dotted version vectors. Each version has
- * a unique *dot*, such as n1:2, and each copy has a clock of all dots that it has seen. Concurrent versions stay as
+ * The versions of one key, and how two copies of them are joined (merged), with dotted version vectors. Each version has a
+ * unique *dot*, such as n1:2, and each copy has a clock of all dots that it has seen. Concurrent versions stay as
  * *siblings*:
  *
  *     copy a               copy b               join
@@ -43,9 +43,8 @@ export interface KeyVersions {
   readonly clock: VersionVector;
   readonly siblings: readonly Sibling[];
   /**
-   * The *floor* of the key's partition: a clock that stands for the tombstones that were collected there. Each version
-   * that it covers is among the siblings, or was replaced. Messages carry it with the versions, but a stored row does
-   * not.
+   * The *floor* of the key's partition: a clock that stands for the tombstones that were collected there. Each version that
+   * it covers is among the siblings, or was replaced. Messages carry it with the versions, but a stored row does not.
    */
   readonly floor?: VersionVector;
 }
@@ -74,8 +73,8 @@ export function withFloor({ clock, siblings }: KeyVersions, floor: VersionVector
 }
 
 /**
- * Joins the versions that two nodes have of a key. A version stays if both have it, or if the node without it has not
- * seen it yet. With `dotted`, the clock of that node says so. The other rules compare the versions with each other.
+ * Joins the versions that two nodes have of a key. A version stays if both have it, or if the node without it has not seen
+ * it yet. With `dotted`, the clock of that node says so. The other rules compare the versions with each other.
  *
  * A join has no limit on siblings. If those of several nodes together exceed 64 MiB, no message can carry the key.
  */

@@ -36,10 +36,7 @@ export interface ProbedDisk {
 
 /** The fields that a snapshot has for each replica. Older recordings lack them. */
 export interface Staleness {
-  /**
-   * It has lacked a write for longer than an ordinary lag, or may lack one, because its data differ from another
-   * replica's.
-   */
+  /** It has lacked a write for longer than an ordinary lag, or may lack one, because its data differ from another replica's. */
   readonly isStale?: boolean;
   /** A lower bound of the writes that a stale replica lacks. A write that another one has replaced does not count. */
   readonly missingAtLeast?: number;
@@ -218,7 +215,7 @@ function updateCopies(
     if (copy.staleSinceMs === null && reported.rows >= copy.contents.rows) written.push(copy);
 
     // A copy is current again if it has reached the digest of a current copy, or if it keeps up: it was not overdue, and
-    // has at least as many keys as each copy had in the last round.
+    // the writes that were on their way in the last round have arrived, as far as the counts of keys show.
     const keepsUp = copy.missing === null && before.every((other) => countMissingKeys(reported, other) <= 0);
     if (keepsUp || currentDigests.includes(reported.digest)) copy.staleSinceMs = null;
     copy.hasMissedWrite = false;
@@ -248,8 +245,8 @@ function hasSameData(a: Copy, b: Copy): boolean {
 }
 
 /**
- * A lower bound of the keys that a copy lacks. It must have both fewer rows and fewer live keys: fewer rows alone can
- * mean that it has collected tombstones, and fewer live keys alone that the other has missed a deletion.
+ * A lower bound of the keys that a copy lacks. It must have both fewer rows and fewer live keys: fewer rows alone can mean
+ * that it has collected tombstones, and fewer live keys alone that the other has missed a deletion.
  */
 function countMissingKeys(contents: Contents, other: Contents): number {
   return Math.min(other.rows - contents.rows, other.live - contents.live);

@@ -3,8 +3,8 @@ import type { RepairCounts } from '../status/repair-counts.ts';
 import type { SharingStatus } from './agreement.ts';
 
 /**
- * Counts the hints of a node: the writes that it keeps for replicas that have missed them. The counts begin when the
- * node starts, and `created` is the sum of all others.
+ * Counts the hints of a node: the writes that it keeps for replicas that have missed them. The counts begin when the node
+ * starts, and `created` is the sum of all others.
  */
 export interface HintCounts {
   /** For each replica, the number of keys that wait for it. Replicas without hints are left out. */

@@ -1,7 +1,7 @@
 /**
- * Turns a client's request into a *task*: checks it, and works out which nodes take part and how many must respond. For
- * a get of a key that is on n1, n2 and n3, with the level `quorum`, the read quorum is `[{ among: [n1, n2, n3], need: 2
- * }]`. A quorum is a list of such groups, because `each-quorum` needs a majority in each region.
+ * Turns a client's request into a *task*: checks it, and works out which nodes take part and how many must respond. For a
+ * get of a key that is on n1, n2 and n3, with the level `quorum`, the read quorum is `[{ among: [n1, n2, n3], need: 2 }]`. A
+ * quorum is a list of such groups, because `each-quorum` needs a majority in each region.
  */
 import { parseContext } from '../causality/context.ts';
 import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../requests/levels.ts';

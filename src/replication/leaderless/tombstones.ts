@@ -1,8 +1,8 @@
 /**
- * Removes tombstones, the versions that deletions leave. Without its tombstone, a node would take an old copy of the
- * deleted value for a new write. So the safe way moves the tombstone's clock into the *floor* of its partition, one
- * clock for all collected keys. If "milk" (n1:1) was deleted by n1:2, the floor becomes n1:2, and a join drops a late
- * "milk" because the floor covers it.
+ * Removes tombstones, the versions that deletions leave. Without its tombstone, a node would take an old copy of the deleted
+ * value for a new write. So the safe way moves the tombstone's clock into the *floor* of its partition, one clock for all
+ * collected keys. If "milk" (n1:1) was deleted by n1:2, the floor becomes n1:2, and a join drops a late "milk" because the
+ * floor covers it.
  */
 import { includesClock, joinClocks, type VersionVector } from '../causality/version-vector.ts';
 import type { LeaderlessParts } from './parts.ts';
@@ -12,11 +12,10 @@ import { parseVersions } from './siblings.ts';
 export const removedAtOnce = 2000;
 
 /**
- * Removes the tombstones that all of `clocks` cover, and returns their number. One of the clocks must be this node's
- * own.
+ * Removes the tombstones that all of `clocks` cover, and returns their number. One of the clocks must be this node's own.
  *
- * A clock stops at a gap in an actor's writes. If no replica ever gets some write of a fallback node or of a lost disk,
- * the later tombstones of that actor stay for ever. That costs space, but loses nothing.
+ * A clock stops at a gap in an actor's writes. If no replica ever gets some write of a fallback node or of a lost disk, the
+ * later tombstones of that actor stay for ever. That costs space, but loses nothing.
  */
 export function collectCovered(
   { core, keys }: LeaderlessParts,
@@ -36,8 +35,8 @@ export function collectCovered(
 }
 
 /**
- * The unsafe way, for `tombstones=DURATION`: removes tombstones by their age, and keeps no floor. A replica that has
- * missed a deletion can bring the value back.
+ * The unsafe way, for `tombstones=DURATION`: removes tombstones by their age, and keeps no floor. A replica that has missed
+ * a deletion can bring the value back.
  */
 export class TombstoneExpiry {
   readonly #parts: LeaderlessParts;

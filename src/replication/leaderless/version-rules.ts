@@ -1,7 +1,7 @@
 /**
- * The rules by which replicas tell an overwritten version from a concurrent one: dotted version vectors (`dotted`),
- * plain version vectors (`vectors`), one version number for each key (`single`), and last write wins (`lww`). If two
- * clients write a key at the same time, only `dotted` is sure to keep both values.
+ * The rules by which replicas tell an overwritten version from a concurrent one: dotted version vectors (`dotted`), plain
+ * version vectors (`vectors`), one version number for each key (`single`), and last write wins (`lww`). If two clients write
+ * a key at the same time, only `dotted` is sure to keep both values.
  */
 
 interface VersionRuleFacts {

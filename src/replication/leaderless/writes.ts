@@ -1,7 +1,7 @@
 /**
- * Coordinates a put or a deletion: makes the new version of the key, and passes it to `WriteCopies`, which replicates
- * it. Each version has a unique *dot* (who made it, and a counter). A write brings a *context*: the version vector of
- * what its client has read. It replaces the versions that the context covers, and concurrent ones stay as *siblings*:
+ * Coordinates a put or a deletion: makes the new version of the key, and passes it to `WriteCopies`, which replicates it.
+ * Each version has a unique *dot* (who made it, and a counter). A write brings a *context*: the version vector of what its
+ * client has read. It replaces the versions that the context covers, and concurrent ones stay as *siblings*:
  *
  *     write at n1   context   new dot   values of the key
  *     put milk      empty     n1:1      milk
@@ -64,9 +64,8 @@ export class Writes {
   }
 
   /**
-   * Whether this node may coordinate the write. A fallback node, which replaces a suspected replica in a sloppy quorum,
-   * may only if it suspects all replicas. With `coordinator=any`, every node may, and keeps no copy unless it is a
-   * replica.
+   * Whether this node may coordinate the write. A fallback node, which replaces a suspected replica in a sloppy quorum, may
+   * only if it suspects all replicas. With `coordinator=any`, every node may, and keeps no copy unless it is a replica.
    */
   canMake({ replicas, fallbacks, settings }: Task): boolean {
     const { core, detector } = this.#parts;
@@ -136,7 +135,8 @@ export class Writes {
 
   /**
    * Ends a deletion with nothing to remove: it makes no tombstone, and counts 0 keys. But the versions that it found must
-   * still reach a write quorum. They may be on one replica only, as when a client repeats a deletion whose outcome was unknown.
+   * still reach a write quorum. They may be on one replica only, as when a client repeats a deletion whose outcome was
+   * unknown.
    */
   #finishEmptyDeletion({ task, seen, sources }: FirstRead): void {
     const { core } = this.#parts;
@@ -153,10 +153,7 @@ export class Writes {
     });
   }
 
-  /**
-   * Makes the new version from `old`, this node's copy of the key. A replica stores it at once. A deletion writes a
-   * tombstone.
-   */
+  /** Makes the new version (for a deletion, a tombstone) from `old`, this node's copy. A replica stores it at once. */
   #write(task: Task, old: KeyVersions, context: VersionVector): void {
     const { core, keys } = this.#parts;
     const { asker, op, key, request } = task;
@@ -193,8 +190,8 @@ export class Writes {
   }
 
   /**
-   * Under `lww` (last write wins), only the newest timestamp stays, so the write of a node whose clock is behind can
-   * lose at once. Its client gets "ok", so only this report shows the loss.
+   * Under `lww` (last write wins), only the newest timestamp stays, so the write of a node whose clock is behind can lose at
+   * once. Its client gets "ok", so only this report shows the loss.
    */
   #reportOverruled(key: string, version: Sibling, winner: Sibling): void {
     const { core } = this.#parts;
@@ -220,9 +217,9 @@ export class Writes {
   }
 
   /**
-   * The key after the write, for the client. The client's next write must not replace values that it has never seen. So
-   * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden, which
-   * keeps the next write from replacing them. A session guarantee still asks for them.
+   * The key after the write, for the client. The client's next write must not replace values that it has never seen. So the
+   * answer to a put shows all values, and the context of a deletion marks those that are left as hidden, which keeps the
+   * next write from replacing them. A session guarantee still asks for them.
    */
   #showKey(task: Task, written: KeyVersions, isChange: boolean): Omit<MadeWrite['answer'], 'at'> {
     const { core } = this.#parts;
@@ -269,7 +266,7 @@ const tieStepMs = 1 / 1024;
 
 /**
  * The timestamp of an `lww` write: the wall clock. In a tie it is just after the stored version, so that the later write
- * wins.
+ * wins. With nearly equal clocks, a later write therefore loses only if this node lacks the earlier one.
  */
 function timeAfter({ siblings }: KeyVersions, wall: number): number {
   const newest = siblings.at(-1)?.wall ?? -Infinity;

@@ -1,7 +1,7 @@
 /**
  * Conflict avoidance (`avoid=home`): each key has a *home region*, the only one that takes its writes. With the setting
- * `homes=alice:eu`, the home region of "alice/cart" is eu. A key that no prefix matches goes by the hash of its user,
- * the part before the first slash, so "bob/cart" and "bob/name" have the same home region.
+ * `homes=alice:eu`, the home region of "alice/cart" is eu. A key that no prefix matches goes by the hash of its user, the
+ * part before the first slash, so "bob/cart" and "bob/name" have the same home region.
  */
 import { hash48 } from '../../lib/hash.ts';
 import { splitList } from './list-setting.ts';

@@ -1,6 +1,6 @@
 /**
- * Describes the messages of multi-leader replication for diagrams, in two steps. While the cluster runs, `takeNote`
- * reduces a message to a compact array for the recording. Later, `explainNote` turns that note into a label:
+ * Describes the messages of multi-leader replication for diagrams, in two steps. While the cluster runs, `takeNote` reduces
+ * a message to a compact array for the recording. Later, `explainNote` turns that note into a label:
  *
  *     message                       note                                          label
  *     changes (between leaders)     [number of changes, ChangeNote[]]             the write, or "3 changes"

@@ -1,7 +1,7 @@
 /**
- * The messages between the leaders of different regions. A leader regularly reports the changes that it has (`have`),
- * and adds a request for a stream (its `wish`). The other leader then sends the missing changes in numbered batches
- * (`changes`), or all its keys (`state`) if its log no longer has those changes.
+ * The messages between the leaders of different regions. A leader regularly reports the changes that it has (`have`), and
+ * adds a request for a stream (its `wish`). The other leader then sends the missing changes in numbered batches (`changes`),
+ * or all its keys (`state`) if its log no longer has those changes.
  */
 import type { ActorId } from '../causality/actor.ts';
 import type { Message } from '../protocol.ts';
@@ -46,8 +46,8 @@ export interface StreamSequence {
 export interface ChangeBatch {
   readonly class: 'changes';
   /**
-   * The batch's position in its stream. Null outside a stream: for changes that circle with `loop-guard=off`, and for
-   * those that a former leader resends after a failover.
+   * The batch's position in its stream. Null outside a stream: for changes that circle with `loop-guard=off`, and for those
+   * that a former leader resends after a failover.
    */
   readonly place: StreamSequence | null;
   readonly changes: readonly Change[];

@@ -1,6 +1,6 @@
 /**
- * Parses the options of a multi-leader cluster into settings, and checks that they fit together. With the regions eu and
- * us, `topology=all-to-all` becomes the edges eu → us and us → eu.
+ * Parses the options of a multi-leader cluster into settings, and checks that they fit together. With the regions eu and us,
+ * `topology=all-to-all` becomes the edges eu → us and us → eu.
  */
 import { parseDuration } from '../../lib/duration.ts';
 import { firstLayout, type Layout, type NodeRegions } from '../layout.ts';

@@ -28,9 +28,8 @@ export interface ConflictLosers {
 }
 
 /**
- * What a built-in multi-leader node reports about itself. The fields of `SingleLeaderStatus` describe the log of its
- * region. A *change* is a write as leaders exchange it, and its *causes* are the changes that its leader had applied
- * before.
+ * What a built-in multi-leader node reports about itself. The fields of `SingleLeaderStatus` describe the log of its region.
+ * A *change* is a write as leaders exchange it, and its *causes* are the changes that its leader had applied before.
  */
 export interface MultiLeaderStatus extends SingleLeaderStatus {
   readonly totals: RegionTotals;

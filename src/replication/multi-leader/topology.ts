@@ -1,7 +1,7 @@
 /**
- * The replication topology: which region's leader sends changes to which. With the regions eu, us and asia, `circular`
- * has the edges eu → us, us → asia and asia → eu, and `star:us` has edges in both directions between us and each other
- * region. A user can also list the edges, as in `eu:us,us:eu`.
+ * The replication topology: which region's leader sends changes to which. With the regions eu, us and asia, `circular` has
+ * the edges eu → us, us → asia and asia → eu, and `star:us` has edges in both directions between us and each other region. A
+ * user can also list the edges, as in `eu:us,us:eu`.
  */
 import { nodeOfActor, type ActorId } from '../causality/actor.ts';
 import type { Layout, NodeRegions } from '../layout.ts';
@@ -45,10 +45,7 @@ export interface TopologyEdge {
 
 interface TopologyKind {
   readonly summary: string;
-  /**
-   * Whether the topology has this edge. `names` has the regions in their order, and `hub` is the first unless the user
-   * names one.
-   */
+  /** Whether the topology has this edge. `names` has the regions in order; `hub` is the first, unless the user names one. */
   connects(edge: TopologyEdge, all: { readonly names: readonly string[]; readonly hub: string }): boolean;
   readonly hasHub?: true;
 }

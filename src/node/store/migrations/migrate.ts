@@ -1,7 +1,7 @@
 /**
- * Brings the files of a disk to today's schema. SQLite's `user_version` is the schema of a file: one with 3 gets the
- * steps from 3 to 6 and from 6 to 7. After a kill, some files may be old and some new, and the next run does the rest.
- * No node may have the disk open.
+ * Brings the files of a disk to today's schema. SQLite's `user_version` is the schema of a file: one with 3 gets the steps
+ * from 3 to 6 and from 6 to 7. After a kill, some files may be old and some new, and the next run does the rest. No node may
+ * have the disk open.
  */
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -18,8 +18,7 @@ const header = { version: 60, application: 68, length: 72 } as const;
 
 /**
  * The files of a disk that may need a migration. Throws `newer-schema`, or `older-schema` if no step fits. It reads the
- * files without SQLite, which would write beside them even in order to read. So the data of a newer replab stay
- * untouched.
+ * files without SQLite, which would write beside them even in order to read. So the data of a newer replab stay untouched.
  */
 export function findOlderFiles(disk: string): readonly string[] {
   // The node that opens a missing or unreadable file reports it.

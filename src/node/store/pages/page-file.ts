@@ -1,10 +1,10 @@
 /**
- * pages.db, the SQLite database that physical replication (`--log wal`) copies page by page. On the leader, SQLite
- * commits a transaction, and `takeCommit` reads its pages from the write-ahead log. A follower closes SQLite, writes
- * those pages into its own file, and opens SQLite again for the next read.
+ * pages.db, the SQLite database that physical replication (`--log wal`) copies page by page. On the leader, SQLite commits a
+ * transaction, and `takeCommit` reads its pages from the write-ahead log. A follower closes SQLite, writes those pages into
+ * its own file, and opens SQLite again for the next read.
  *
- * The file is only a working copy. data.db has the committed image of each page, from which the file is written again
- * after a start, a failed transaction or a snapshot.
+ * The file is only a working copy. data.db has the committed image of each page, from which the file is written again after
+ * a start, a failed transaction or a snapshot.
  */
 import { createHash } from 'node:crypto';
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync, writeSync } from 'node:fs';
@@ -100,10 +100,7 @@ export class PageFile {
     sql?.close();
   }
 
-  /**
-   * Writes the file again from data.db, unless it is as this process left it. That also undoes the writes of other
-   * programs.
-   */
+  /** Writes the file again from data.db, unless it is as this process left it. That also undoes the writes of other programs. */
   #restore(): void {
     if (this.#stamp !== null && this.#stamp === this.#readStamp()) return;
     for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(this.path + suffix, { force: true });

@@ -1,8 +1,8 @@
 /**
  * Under physical replication (`--log wal`), the users' data are in pages.db, and the log is in data.db. Two files cannot
- * commit together, so this table of data.db keeps the newest image of each page, and pages.db can be written again from
- * it. That costs a second copy of the data. In return, crashes, power failures, `disk save` and snapshots need no rules
- * of their own.
+ * commit together, so this table of data.db keeps the newest image of each page, and pages.db can be written again from it.
+ * That costs a second copy of the data. In return, crashes, power failures, `disk save` and snapshots need no rules of their
+ * own.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { addHash, subtractHash, type Hash48 } from '../../../lib/hash.ts';

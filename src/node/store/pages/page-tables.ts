@@ -1,7 +1,7 @@
 /**
- * The keys and the users' tables under physical replication (`--log wal`). They are in a database of their own,
- * pages.db, and each write is one commit of it. If an UPDATE changes pages 2 and 5, its log entry has the images of
- * those two pages, and a follower writes them into its own pages.db without running any SQL.
+ * The keys and the users' tables under physical replication (`--log wal`). They are in a database of their own, pages.db,
+ * and each write is one commit of it. If an UPDATE changes pages 2 and 5, its log entry has the images of those two pages,
+ * and a follower writes them into its own pages.db without running any SQL.
  */
 import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
@@ -82,10 +82,7 @@ export class PageTables implements TableStore {
     return this.#user.read(op);
   }
 
-  /**
-   * Commits pages.db, and returns the body of the log entry. Null, and the write is undone, if the entry would be too
-   * large.
-   */
+  /** Commits pages.db, and returns the body of the log entry. Null, and the write is undone, if the entry would be too large. */
   commitPages(): PagesBody | null {
     const { sql } = this.#opened;
     const { pageSize } = this.#setting.format;

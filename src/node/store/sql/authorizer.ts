@@ -1,7 +1,7 @@
 /**
- * Decides what the SQL of a user may do, so that all its effects can be replicated. While SQLite compiles a statement,
- * it asks about each action, including those inside triggers and views. `DELETE FROM kv` brings the action DELETE on the
- * table kv, which is denied with "SQL can only read the table kv."
+ * Decides what the SQL of a user may do, so that all its effects can be replicated. While SQLite compiles a statement, it
+ * asks about each action, including those inside triggers and views. `DELETE FROM kv` brings the action DELETE on the table
+ * kv, which is denied with "SQL can only read the table kv."
  */
 import { constants } from 'node:sqlite';
 import { oneTransaction, reservedNames } from './request-rules.ts';

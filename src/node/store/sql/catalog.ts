@@ -1,7 +1,7 @@
 /**
  * Reads the users' schema from SQLite, and works out what is replicated. Normally that is every table, index, view and
- * trigger. A *publication* (`--publish`) limits it to some tables and columns: if it has only `id` and `name` of `users
- * (id INTEGER PRIMARY KEY, name TEXT, password TEXT)`, followers get a table with those two columns and that key.
+ * trigger. A *publication* (`--publish`) limits it to some tables and columns: if it has only `id` and `name` of `users (id
+ * INTEGER PRIMARY KEY, name TEXT, password TEXT)`, followers get a table with those two columns and that key.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { formatHash, hash48 } from '../../../lib/hash.ts';
@@ -18,10 +18,7 @@ export interface SchemaObject {
   /** The table of an index or a trigger. */
   readonly table: string;
   readonly create: string;
-  /**
-   * True for a trigger that is set aside in the table `pausedTriggers`, so that it does not fire while the node applies
-   * rows.
-   */
+  /** True for a trigger that is set aside in `pausedTriggers`, so that it does not fire while the node applies rows. */
   readonly isPaused: boolean;
 }
 
@@ -30,10 +27,7 @@ export interface ReplicatedTable extends TableShape {
   readonly create: string;
   /** A name for the rowid that no column hides; null if the table has no rowid. */
   readonly rowid: string | null;
-  /**
-   * Whether log entries carry the rowid of each row. They need not if the primary key is the rowid, and do not under
-   * `--publish`.
-   */
+  /** Whether log entries carry each row's rowid: not if the primary key is the rowid, and not under `--publish`. */
   readonly copiesRowids: boolean;
 }
 
@@ -135,8 +129,8 @@ function findRowidName(columns: readonly ColumnInfo[]): string | null {
 }
 
 /**
- * The part of the schema that is in the digest, and that `diff` compares. For a table that is only the names, without
- * the types and constraints.
+ * The part of the schema that is in the digest, and that `diff` compares. For a table that is only the names, without the
+ * types and constraints.
  */
 export function describeObject(object: ReplicatedTable | SchemaObject): string {
   return 'columns' in object

@@ -1,7 +1,7 @@
 /**
- * Converts between the values of SQLite and those in log entries, which are JSON. A value keeps its type, so the integer
- * 1, the real 1.0 and the text '1' differ in entries and digests. Text and null need no conversion; a blob becomes `{
- * blob: base64 }`.
+ * Converts between the values of SQLite and those in log entries, which are JSON. A value keeps its type, so the integer 1,
+ * the real 1.0 and the text '1' differ in entries and digests. Text and null need no conversion; a blob becomes
+ * `{ blob: base64 }`.
  */
 import type { SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite';
 import type { ColumnValue, Row } from '../../../replication/log/entry.ts';
@@ -21,8 +21,8 @@ export function bindValue(value: ColumnValue): SQLInputValue {
 }
 
 /**
- * Refuses a text with U+FFFD, which is how Node.js reads bytes that are not UTF-8. Other nodes would store that
- * character in place of the bytes, and the digests would still agree.
+ * Refuses a text with U+FFFD, which is how Node.js reads bytes that are not UTF-8. Other nodes would store that character in
+ * place of the bytes, and the digests would still agree.
  */
 export function rowOfValues(columns: readonly string[], values: readonly SQLOutputValue[]): Row {
   if (values.some((value) => typeof value === 'string' && value.includes('\uFFFD')))

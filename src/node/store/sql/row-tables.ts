@@ -1,11 +1,10 @@
 /**
- * Turns an SQL request into a log entry on the leader, and applies such an entry on a follower. Under a logical or
- * trigger log, `UPDATE t SET n = n + 1` becomes an entry with the changed rows; under a statement log, one with the
- * statement. The users' tables are in data.db with the log, and each request is a savepoint in the transaction that
- * changes both.
+ * Turns an SQL request into a log entry on the leader, and applies such an entry on a follower. Under a logical or trigger
+ * log, `UPDATE t SET n = n + 1` becomes an entry with the changed rows; under a statement log, one with the statement. The
+ * users' tables are in data.db with the log, and each request is a savepoint in the transaction that changes both.
  *
- * A *draft* (`--log-order commit`) stands for a transaction that overlaps others. It runs and is rolled back, and its
- * later commit writes its rows, if they still have their old values.
+ * A *draft* (`--log-order commit`) stands for a transaction that overlaps others. It runs and is rolled back, and its later
+ * commit writes its rows, if they still have their old values.
  */
 import { DatabaseSync } from 'node:sqlite';
 import { rmSync, statSync } from 'node:fs';
@@ -132,10 +131,7 @@ export class RowTables implements TableStore {
     return this.#parts.connection.catalog.costly;
   }
 
-  /**
-   * Gives another process a file with the present data. Only this connection sees uncommitted writes, so these need a
-   * copy.
-   */
+  /** Gives another process a file with the present data. Only this connection sees uncommitted writes, so these need a copy. */
   lendFile<T>(use: (file: string) => T): T {
     const { sql, file, transaction } = this.#data;
     return transaction.begun ? withScratchCopy(sql, `${file}-scratch`, this.#setting, use) : use(file);
@@ -190,9 +186,9 @@ export class RowTables implements TableStore {
   }
 
   /**
-   * Runs `work` in a savepoint, so that an error undoes nothing of other clients. `keepsSteps` collects the changed rows
-   * and schema statements for an entry. With `retry`, a full disk fails the whole turn, because it is no reason to halt
-   * a follower.
+   * Runs `work` in a savepoint, so that an error undoes nothing of other clients. `keepsSteps` collects the changed rows and
+   * schema statements for an entry. With `retry`, a full disk fails the whole turn, because it is no reason to halt a
+   * follower.
    */
   #transact<T>(
     keepsSteps: boolean,
@@ -237,10 +233,7 @@ export class RowTables implements TableStore {
     return { values, result: { kind: 'sql', statements, warnings } satisfies SqlResult };
   }
 
-  /**
-   * Applies an entry that changes the schema. Each step is a statement or a changed row; consecutive rows are written
-   * together.
-   */
+  /** Applies an entry that changes the schema. Each step is a statement or a changed row. */
   #repeatSteps(request: TableTransaction, steps: readonly (string | RowChange)[]): void {
     let rows: RowChange[] = [];
     for (const step of steps) {
@@ -256,8 +249,8 @@ export class RowTables implements TableStore {
   }
 
   /**
-   * `replace-values` logs the time and the seed with a statement, but that cannot make an overlapping statement safe. So
-   * it logs the rows instead, as MySQL's mixed log does.
+   * `replace-values` logs the time and the seed with a statement, but that cannot make an overlapping statement safe. So it
+   * logs the rows instead, as MySQL's mixed log does.
    */
   #commitDraft(op: SqlText, { schema, changes, result }: SqlDraft): OrRefused<Logged> {
     const { kind, replacesValues } = this.#setting.format;

@@ -1,7 +1,6 @@
 /**
- * Applies the row changes of log entries to one table. For the change from (1, 'Ann') to (1, 'Bob'), it finds the row by
- * its rowid or key, checks that the row still is (1, 'Ann'), and updates it. If the row differs or is missing, it
- * throws.
+ * Applies the row changes of log entries to one table. For the change from (1, 'Ann') to (1, 'Bob'), it finds the row by its
+ * rowid or key, checks that the row still is (1, 'Ann'), and updates it. If the row differs or is missing, it throws.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
 import type { ColumnValue, Row, RowChange } from '../../../replication/log/entry.ts';

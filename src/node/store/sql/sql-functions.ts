@@ -1,8 +1,7 @@
 /**
- * Makes SQL's functions for time and random numbers repeatable. A request has one time and one seed, and these
- * replacements of SQLite's functions use nothing else. So `SELECT random(), datetime('now')` gives the same result
- * wherever it runs with the same two values. That also covers triggers and the defaults of columns, which a rewrite of
- * the text would miss.
+ * Makes SQL's functions for time and random numbers repeatable. A request has one time and one seed, and these replacements
+ * of SQLite's functions use nothing else. So `SELECT random(), datetime('now')` gives the same result wherever it runs with
+ * the same two values. That also covers triggers and the defaults of columns, which a rewrite of the text would miss.
  */
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { createRng, type Rng } from '../../../lib/rng.ts';
@@ -71,8 +70,8 @@ export class SqlFunctions {
   }
 
   /**
-   * Replaces an argument that means "now" by the time of the request. `index` is 0 for the time argument. There,
-   * `subsec` also means now, with fractions of a second, so it becomes the time and the modifier `subsec`.
+   * Replaces an argument that means "now" by the time of the request. `index` is 0 for the time argument. There, `subsec`
+   * also means now, with fractions of a second, so it becomes the time and the modifier `subsec`.
    */
   #replaceNow(name: string, value: SQLInputValue, index: number): readonly SQLInputValue[] {
     const isTime = index === 0 || (index === 1 && name === 'timediff');

@@ -1,7 +1,7 @@
 /**
  * Change data capture: finds the rows that statements change in the users' tables. Each table gets TEMP triggers, so an
- * UPDATE of (1, 'Ann') to (1, 'Bob') reports the table with the old row and the new one. SQLite runs these triggers
- * before the users' own, so the changes are in order.
+ * UPDATE of (1, 'Ann') to (1, 'Bob') reports the table with the old row and the new one. SQLite runs these triggers before
+ * the users' own, so the changes are in order.
  *
  * For a trigger log they insert each change into a table, as the triggers of Slony and Bucardo do. Otherwise they call a
  * JavaScript function, in place of a hook in the storage engine, which node:sqlite does not have.

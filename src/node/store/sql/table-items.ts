@@ -1,7 +1,7 @@
 /**
  * Dumps the users' tables as a stream of *items*, and restores them from one, for snapshots and copies. A table with two
- * rows and an index gives four items: its CREATE TABLE, each row, and the CREATE INDEX. The counters of AUTOINCREMENT
- * come last.
+ * rows and an index gives four items: its CREATE TABLE, each row, and the CREATE INDEX. The counters of AUTOINCREMENT come
+ * last.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { ColumnValue } from '../../../replication/log/entry.ts';

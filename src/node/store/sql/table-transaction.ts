@@ -1,6 +1,6 @@
 /**
- * Changes the users' tables for one request or log entry, and records the effect as *steps* that another node can
- * repeat. `ALTER TABLE t ADD c; UPDATE t SET c = 1` gives the ALTER statement, and then each changed row.
+ * Changes the users' tables for one request or log entry, and records the effect as *steps* that another node can repeat.
+ * `ALTER TABLE t ADD c; UPDATE t SET c = 1` gives the ALTER statement, and then each changed row.
  *
  * It also updates the digest, from the rows that this node has really stored, even on a follower. Under `--publish`, the
  * digest covers only the published tables and columns, so that all nodes can be compared.
@@ -56,8 +56,8 @@ export class TableTransaction {
   }
 
   /**
-   * Applies the rows of an entry. They include the rows that triggers have written, and have passed their CHECK
-   * constraints, so neither triggers nor checks run again.
+   * Applies the rows of an entry. They include the rows that triggers have written, and have passed their CHECK constraints,
+   * so neither triggers nor checks run again.
    */
   writeRows(changes: readonly RowChange[]): void {
     const { connection, capture } = this.#parts;

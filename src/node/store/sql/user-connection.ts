@@ -1,7 +1,7 @@
 /**
  * Runs the SQL of users on a connection that replab also uses for its own tables. While a user's statement runs, an
- * authorizer limits what it may do, and the sizes of values and results are limited. So `SELECT * FROM t` returns rows,
- * up to `maxResult`, and `PRAGMA journal_mode` is refused. The caller begins and ends the transaction.
+ * authorizer limits what it may do, and the sizes of values and results are limited. So `SELECT * FROM t` returns rows, up
+ * to `maxResult`, and `PRAGMA journal_mode` is refused. The caller begins and ends the transaction.
  */
 import { randomBytes } from 'node:crypto';
 import { constants, type DatabaseSync, type StatementSync } from 'node:sqlite';

@@ -31,8 +31,8 @@ export function listSqlWarnings(
 }
 
 /**
- * Why a follower that repeats the statements may get other rows. `used` has the functions for time, random numbers and
- * the node's name that were called. With `replacesValues`, the entry carries the time and the seed.
+ * Why a follower that repeats the statements may get other rows. `used` has the functions for time, random numbers and the
+ * node's name that were called. With `replacesValues`, the entry carries the time and the seed.
  */
 function listUnsafe(
   used: ReadonlySet<string>,

@@ -1,7 +1,7 @@
 /**
- * Puts a time limit on the SQL requests of clients. node:sqlite has no interrupt and no progress handler, a join calls
- * no JavaScript, and a thread inside SQLite cannot be terminated. So a request that may run long first has a *trial* in
- * a child process, which kills itself at the limit; the client then gets `sql-time-limit`.
+ * Puts a time limit on the SQL requests of clients. node:sqlite has no interrupt and no progress handler, a join calls no
+ * JavaScript, and a thread inside SQLite cannot be terminated. So a request that may run long first has a *trial* in a child
+ * process, which kills itself at the limit; the client then gets `sql-time-limit`.
  *
  * The trial opens the node's own file, and never commits. For a query, it gives the result. A write that has passed its
  * trial is then run again by the node. The child starts with the first trial, and ends with its node or after an idle

@@ -1,7 +1,6 @@
 /**
- * The child process in which a node tries SQL requests that may run long (*trials*), because SQLite cannot be
- * interrupted. During a trial, a watchdog thread kills the process at the limit of time or memory, or if the node has
- * gone.
+ * The child process in which a node tries SQL requests that may run long (*trials*), because SQLite cannot be interrupted.
+ * During a trial, a watchdog thread kills the process at the limit of time or memory, or if the node has gone.
  */
 import { Worker } from 'node:worker_threads';
 import { maxSqlMemoryBytes } from '../../../replication/requests/limits.ts';

@@ -1,7 +1,6 @@
 /**
- * The leaderless mode on real database servers, such as CouchDB: its options, its operations and its columns in the
- * status. It offers less than the built-in nodes do, because the servers replicate by themselves, and each stores every
- * key.
+ * The leaderless mode on real database servers, such as CouchDB: its options, its operations and its columns in the status.
+ * It offers less than the built-in nodes do, because the servers replicate by themselves, and each stores every key.
  */
 import { scalar } from '../../../lib/shape.ts';
 import { levelOf, isRegional } from '../../requests/levels.ts';

@@ -1,7 +1,7 @@
 /**
  * Turns the statuses of leaderless database servers, such as CouchDB, into the report that `replab status` shows. Each
- * server has a digest for each peer, over the keys that both store. If all pairs match, the summary is "each key is on 3
- * of 3 nodes (w 2, r 2), and all of them agree".
+ * server has a digest for each peer, over the keys that both store. If all pairs match, the summary is "each key is on 3 of
+ * 3 nodes (w 2, r 2), and all of them agree".
  */
 import { describeSiblings } from '../../causality/revisions.ts';
 import { someOf } from '../../../lib/text.ts';

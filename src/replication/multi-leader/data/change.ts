@@ -1,10 +1,10 @@
 /**
- * A *change* is one write in the form in which leaders send it to each other. Its *origin* is the leader that made it,
- * for the length of one epoch. Each origin counts its changes without gaps, so origin and counter (the *dot*) identify a
- * change, and a version vector, named `have`, describes all changes that a replica has applied.
+ * A *change* is one write in the form in which leaders send it to each other. Its *origin* is the leader that made it, for
+ * the length of one epoch. Each origin counts its changes without gaps, so origin and counter (the *dot*) identify a change,
+ * and a version vector, named `have`, describes all changes that a replica has applied.
  *
- * If n1 writes after it has applied three changes of n2, the *causes* of its change include {n2: 3}. With causal
- * delivery, a third leader applies that change only once it has those three.
+ * If n1 writes after it has applied three changes of n2, the *causes* of its change include {n2: 3}. With causal delivery, a
+ * third leader applies that change only once it has those three.
  */
 import type { ActorId } from '../../causality/actor.ts';
 import type { editVerbs, ValueEdit } from '../../requests/edit.ts';
@@ -55,18 +55,15 @@ export function contextOfChange({ context, causes }: Change): VersionVector {
   return context ?? causes;
 }
 
-/**
- * The changes in a log entry, in the order in which they were applied. Other entries, such as that of a merge, have
- * none.
- */
+/** The changes in a log entry, in the order in which they were applied. Other entries, such as that of a merge, have none. */
 export function changesIn({ body }: Entry): readonly Change[] {
   if (body.kind !== 'rows') return [];
   return (body.source === undefined ? (body.sources ?? []) : [body.source]) as readonly Change[];
 }
 
 /**
- * The body of a log entry: the changed rows, and the changes that caused them. Stored logs have a single change in
- * `source`, and several in `sources`.
+ * The body of a log entry: the changed rows, and the changes that caused them. Stored logs have a single change in `source`,
+ * and several in `sources`.
  */
 export function bodyWithChanges(rows: readonly RowChange[], sources: readonly Change[]): EntryBody {
   if (sources.length > 1) return { kind: 'rows', changes: rows, sources };

@@ -1,10 +1,10 @@
 /**
- * Finds conflicts, and records them. Two writes of a key conflict if neither writer had seen the other. If n1 has "Oslo"
- * and receives "Lima", whose context (what its writer had seen) does not cover "Oslo", then "Oslo" is a *rival* of
- * "Lima". The record names both versions, the values that reads show afterwards, and the loser.
+ * Finds conflicts, and records them. Two writes of a key conflict if neither writer had seen the other. If n1 has "Oslo" and
+ * receives "Lima", whose context (what its writer had seen) does not cover "Oslo", then "Oslo" is a *rival* of "Lima". The
+ * record names both versions, the values that reads show afterwards, and the loser.
  *
- * Each region records the conflicts that it sees, and `replab conflicts` joins these lists. Two versions that never meet
- * on any leader are not recorded.
+ * Each region records the conflicts that it sees, and `replab conflicts` joins these lists. Two versions that never meet on
+ * any leader are not recorded.
  */
 import { covers, formatDot, sameDot } from '../../causality/version-vector.ts';
 import { compareStamps, contextOfChange, isCollectionType, type Change, type KeyVersion } from './change.ts';
@@ -60,10 +60,7 @@ export function findRivals(before: StoredKey, after: StoredKey, change: Change):
   return isOverruled ? [...rivals, winner] : rivals;
 }
 
-/**
- * The versions that conflict when two leaders merge their whole states. A deletion takes part only if it is a stored
- * winner.
- */
+/** The versions that conflict when two leaders merge their whole states. A deletion takes part only if it is a stored winner. */
 export function findMergeRivals(local: KeyAtReplica, remote: KeyAtReplica): readonly KeyVersion[] {
   const ours = listUnseenBy(remote, local.stored);
   const theirs = listUnseenBy(local, remote.stored);

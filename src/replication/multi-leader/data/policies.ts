@@ -1,7 +1,7 @@
 /**
  * The policies that resolve a conflict between concurrent writes. If a key has the versions "Oslo" and "Lima", then
- * `lww-hlc` shows the later one, `merge` shows "Lima/Oslo", and `record` shows both. A policy only decides what reads
- * show, and never makes a write, so replicas with the same versions agree.
+ * `lww-hlc` shows the later one, `merge` shows "Lima/Oslo", and `record` shows both. A policy only decides what reads show,
+ * and never makes a write, so replicas with the same versions agree.
  */
 import { compareText } from '../../../lib/text.ts';
 import type { ActorId } from '../../causality/actor.ts';

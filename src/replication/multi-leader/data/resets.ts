@@ -1,8 +1,7 @@
 /**
- * Lets a put or a deletion overwrite a replicated counter. A counter has one running sum for each origin (the leader
- * that increments it), and that sum is never restarted. So a put carries the sums that it has seen, as *resets*, and
- * reads subtract them. If eu's sum is 5, a put writes 10, and eu then adds 2, the sum is 7, and reads show 10 + 7 - 5 =
- * 12.
+ * Lets a put or a deletion overwrite a replicated counter. A counter has one running sum for each origin (the leader that
+ * increments it), and that sum is never restarted. So a put carries the sums that it has seen, as *resets*, and reads
+ * subtract them. If eu's sum is 5, a put writes 10, and eu then adds 2, the sum is 7, and reads show 10 + 7 - 5 = 12.
  */
 import type { ActorId } from '../../causality/actor.ts';
 import { covers, type Dot, type VersionVector } from '../../causality/version-vector.ts';

@@ -1,7 +1,7 @@
 /**
- * How a region stores its data: all are rows of the store's one key-value table, so followers get them through the log,
- * like the keys of a single leader. The prefix of a row's name says what it is. A put of "cart" changes the row
- * `k/cart`, which has the key's versions as JSON, and the row `t/`, which has the totals of the region.
+ * How a region stores its data: all are rows of the store's one key-value table, so followers get them through the log, like
+ * the keys of a single leader. The prefix of a row's name says what it is. A put of "cart" changes the row `k/cart`, which
+ * has the key's versions as JSON, and the row `t/`, which has the totals of the region.
  */
 import type { Hash48 } from '../../../lib/hash.ts';
 import type { Entry } from '../../log/entry.ts';
@@ -20,10 +20,7 @@ export const rowNames = {
   key: 'k/',
   /** The one `RegionTotals`. */
   totals: 't/',
-  /**
-   * Marks a key that the leader must look at again: a change came before its causes, or the conflict handler gave no
-   * value.
-   */
+  /** Marks a key that the leader must look at again: a change came before its causes, or the conflict handler gave no value. */
   unfinished: 'u/',
 } as const;
 
@@ -93,10 +90,7 @@ export function* scanRows(state: State, prefix: string, after: string | null = n
   }
 }
 
-/**
- * The region's `have` before and after an entry; null for an entry without rows. The totals are the last row of each
- * entry.
- */
+/** The region's `have` before and after an entry; null for an entry without rows. The totals are the last row of each entry. */
 export function haveAround({
   body,
 }: Entry): { readonly before: VersionVector; readonly after: VersionVector } | null {

@@ -6,8 +6,8 @@
  *     Oslo               Lima, has not seen Oslo       Oslo, Lima
  *     Oslo, Lima         deletion, has seen both       none
  *
- * A deletion needs no tombstone. The replica's `have`, the version vector of all changes that it has applied, still
- * covers the deleted versions, which shows that they were replaced.
+ * A deletion needs no tombstone. The replica's `have`, the version vector of all changes that it has applied, still covers
+ * the deleted versions, which shows that they were replaced.
  */
 import {
   covers,
@@ -145,8 +145,8 @@ export function isNewTo({ stored, have }: KeyAtReplica, version: KeyVersion): bo
 }
 
 /**
- * The text that goes into the digest. It is equal on all replicas that have applied the same changes, and empty if the
- * key does not exist. `row` is the key as JSON, if the caller has it.
+ * The text that goes into the digest. It is equal on all replicas that have applied the same changes, and empty if the key
+ * does not exist. `row` is the key as JSON, if the caller has it.
  */
 export function serializeVersions(stored: StoredKey, row: string | null = null): string {
   const { versions, winner, resets, early, computed } = stored;

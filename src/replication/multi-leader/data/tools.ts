@@ -1,6 +1,6 @@
 /**
- * The two ways to merge values that need outside code: the user's conflict handler (`conflict=custom=FILE`), which gets
- * the concurrent values of a key and returns one, and the library Yjs, which merges concurrent edits of a text.
+ * The two ways to merge values that need outside code: the user's conflict handler (`conflict=custom=FILE`), which gets the
+ * concurrent values of a key and returns one, and the library Yjs, which merges concurrent edits of a text.
  */
 import type { TextEdit } from '../../requests/edit.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -27,10 +27,7 @@ export type ConflictHandler = (versions: readonly HandlerVersion[], key: string)
 export interface TextCodec {
   /** The text that the user sees. */
   show(states: readonly string[]): string;
-  /**
-   * The state after an edit; null if the edit is beyond the end of the text. `id` must differ from those of all other
-   * edits.
-   */
+  /** The state after an edit; null if the edit is beyond the end of the text. `id` must differ from those of all other edits. */
   edit(states: readonly string[], edit: TextEdit, id: number): string | null;
 }
 

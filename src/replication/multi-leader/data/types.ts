@@ -1,7 +1,7 @@
 /**
  * The conflict-free collections (CRDTs) that `replab edit` makes. A set or a map is stored as ordinary versions, one for
- * each element or field, so edits of different elements never conflict. If n1 adds "milk" to a set while n2 adds "eggs",
- * the key has two versions, and reads show `["eggs","milk"]`.
+ * each element or field, so edits of different elements never conflict. If n1 adds "milk" to a set while n2 adds "eggs", the
+ * key has two versions, and reads show `["eggs","milk"]`.
  */
 import { compareText } from '../../../lib/text.ts';
 import { compareStamps, type CollectionType, type KeyVersion } from './change.ts';

@@ -1,7 +1,7 @@
 /**
- * Computes the values that a read shows from the stored versions of a key. Concurrent puts of "Oslo" and "Lima" show as
- * the later one under `lww-hlc`, and as both under `record`. Increments add to the value of a put. A collection (a set,
- * map or text) hides concurrent puts and older collections, except under `record`.
+ * Computes the values that a read shows from the stored versions of a key. Concurrent puts of "Oslo" and "Lima" show as the
+ * later one under `lww-hlc`, and as both under `record`. Increments add to the value of a put. A collection (a set, map or
+ * text) hides concurrent puts and older collections, except under `record`.
  */
 import { addInt64 } from '../../../lib/int64.ts';
 import { isCollectionType, type CollectionType, type KeyVersion, type ValueType } from './change.ts';
@@ -18,8 +18,8 @@ interface KeyView {
 }
 
 /**
- * The types of collection that a key has: several, if leaders gave it different types concurrently. The type with the
- * newest edit comes last.
+ * The types of collection that a key has: several, if leaders gave it different types concurrently. The type with the newest
+ * edit comes last.
  */
 export function collectionsOf({ versions }: StoredKey): readonly CollectionType[] {
   if (!versions.some(({ type }) => isCollectionType(type))) return [];

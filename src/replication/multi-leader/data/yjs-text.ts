@@ -1,7 +1,7 @@
 /**
- * Merges concurrent edits of a text with the library Yjs. If one leader appends "!" to "hi" while another inserts "oh "
- * at its start, the merge of their two states shows "oh hi!". A *state* is a whole Yjs document, encoded as a string
- * with one character for each byte.
+ * Merges concurrent edits of a text with the library Yjs. If one leader appends "!" to "hi" while another inserts "oh " at
+ * its start, the merge of their two states shows "oh hi!". A *state* is a whole Yjs document, encoded as a string with one
+ * character for each byte.
  */
 import { applyUpdate, Doc, encodeStateAsUpdate } from 'yjs';
 import type { TextCodec } from './tools.ts';

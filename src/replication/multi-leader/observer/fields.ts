@@ -1,7 +1,6 @@
 /**
- * Declares what a multi-leader cluster adds to a snapshot of its status, and how tables, pictures and reports show that.
- * For example, a replica's field `behind: 59` becomes the cell "59" in the column BEHIND, or "59+" if that is a lower
- * bound.
+ * Declares what a multi-leader cluster adds to a snapshot of its status, and how tables, pictures and reports show that. For
+ * example, a replica's field `behind: 59` becomes the cell "59" in the column BEHIND, or "59+" if that is a lower bound.
  */
 import { objectShape, scalar } from '../../../lib/shape.ts';
 import { someOf } from '../../../lib/text.ts';

@@ -3,8 +3,7 @@
  * others, so each is compared with the union of all changes. Its `have` counts the changes that it has applied of each
  * origin: if n1 has {n1: 5, n2: 2} and n2 has {n1: 3, n2: 3}, then n1 is 1 change behind, and n2 is 2 behind.
  *
- * Lost writes, and changes that only one node has, are notes and not findings, so they affect neither the health nor
- * `wait`.
+ * Lost writes, and changes that only one node has, are notes and not findings, so they affect neither the health nor `wait`.
  */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count } from '../../../lib/text.ts';
@@ -62,10 +61,7 @@ export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStat
   readonly have: Readonly<Record<string, number>>;
   readonly sendsTo: readonly string[];
   readonly conflicts: number;
-  /**
-   * A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. Older recordings
-   * lack it.
-   */
+  /** A lower bound of the changes that it lacks and only a silent node has. `behind` omits them. Not in older recordings. */
   readonly missingAtLeast?: number;
 }
 
@@ -90,8 +86,8 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   #seenChanges: VersionVector = [];
   /**
    * The dots of the writes that have lost a conflict at any node. Their number is a lower bound: a merge of whole states
-   * records only the last versions, a postponed handler decides after the record was made, and a region can overwrite
-   * its records between two probes.
+   * records only the last versions, a postponed handler decides after the record was made, and a region can overwrite its
+   * records between two probes.
    */
   #losers = new Set<string>();
   readonly #comparisons = new Comparisons();
@@ -191,10 +187,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     };
   }
 
-  /**
-   * A write is *revived* if it had lost and reads show it again. A lagging node may still list it as lost, so revivals
-   * come last.
-   */
+  /** A lost write is *revived* if reads show it again. A lagging node may still list it as lost, so revivals come last. */
   #noteLosers(all: readonly ConflictLosers[]): void {
     for (const write of all.flatMap(({ lost }) => lost))
       if (this.#losers.size < maxLosers) this.#losers.add(write);

@@ -1,8 +1,8 @@
 /**
- * Reads one round of status probes of a multi-leader cluster: which node leads each region, which regions reach each
- * other, and how the nodes differ. A node's `have` is the version vector of the changes that it has applied. A node
- * whose `have` lacks changes is merely behind ("n2 lacks 3 changes"), but two nodes with the same `have` and different
- * digests have diverged.
+ * Reads one round of status probes of a multi-leader cluster: which node leads each region, which regions reach each other,
+ * and how the nodes differ. A node's `have` is the version vector of the changes that it has applied. A node whose `have`
+ * lacks changes is merely behind ("n2 lacks 3 changes"), but two nodes with the same `have` and different digests have
+ * diverged.
  */
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -96,8 +96,8 @@ export function findBeyondLog(
 }
 
 /**
- * Whether a node's data reflect exactly its `have`: it is not still copying a snapshot, waiting for the conflict
- * handler, or in the middle of a merge.
+ * Whether a node's data reflect exactly its `have`: it is not still copying a snapshot, waiting for the conflict handler, or
+ * in the middle of a merge.
  */
 function isComparable({ status: { totals, applied } }: RegionNode): boolean {
   return applied.index > 0 && totals.postponed === 0 && totals.isMerging !== true;
@@ -118,10 +118,7 @@ export function findDivergence(answered: readonly RegionNode[]): NodeDifference 
   return null;
 }
 
-/**
- * The digest of each node, for the search for a divergence. Digests are compared only at an equal `point`, here the
- * `have`.
- */
+/** The digest of each node, for the search for a divergence. Digests are compared only at an equal `point`, here the `have`. */
 export function sampleRegions({ answered, regions }: RegionRound): RoundSamples {
   const samples = new Map<NodeId, readonly DigestSample[]>();
   for (const { id, status } of answered.filter(isComparable)) {

@@ -1,8 +1,7 @@
 /**
  * Decides for each request of a client whether to serve it, refuse it, or let it wait. With `avoid=home`, a put of
- * "alice/cart" is refused if another region is the key's home region. While that home region moves, the put waits, and
- * is refused after `write-timeout`. A write also waits during a switchover, and with `detection=sync` for the other
- * leaders.
+ * "alice/cart" is refused if another region is the key's home region. While that home region moves, the put waits, and is
+ * refused after `write-timeout`. A write also waits during a switchover, and with `detection=sync` for the other leaders.
  */
 import { someOf } from '../../../lib/text.ts';
 import {

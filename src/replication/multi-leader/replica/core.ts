@@ -17,8 +17,8 @@ import type { TopologyEdge } from '../topology.ts';
 const eventsPerSecond = 10;
 
 /**
- * The state that all parts of a multi-leader replica share: its node and region, the settings, the topology and the
- * time. The parts do no I/O: messages, replies and timers are collected here, as the effects of the current step.
+ * The state that all parts of a multi-leader replica share: its node and region, the settings, the topology and the time.
+ * The parts do no I/O: messages, replies and timers are collected here, as the effects of the current step.
  */
 export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   readonly clusterId: string;
@@ -83,8 +83,8 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   }
 
   /**
-   * Whether `from` sends `to` the changes of an origin without being asked. It sends its own, and those of regions
-   * without an edge to `to`. In a ring a → b → c, b relays the changes of a; in all-to-all it does not.
+   * Whether `from` sends `to` the changes of an origin without being asked. It sends its own, and those of regions without
+   * an edge to `to`. In a ring a → b → c, b relays the changes of a; in all-to-all it does not.
    */
   relays({ from, to }: TopologyEdge, origin: ActorId): boolean {
     const source = this.settings.regions.regionOfActor(origin);

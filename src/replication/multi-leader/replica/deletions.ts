@@ -1,7 +1,7 @@
 /**
- * Remembers a leader's newest deletions, for `detection=sync`. A deletion leaves no version in its key, so the key does
- * not show that another leader has missed it. If this leader's change 7 deleted "cart", `findLast('cart')` is 7, and a
- * leader that has only changes up to 6 must not write that key.
+ * Remembers a leader's newest deletions, for `detection=sync`. A deletion leaves no version in its key, so the key does not
+ * show that another leader has missed it. If this leader's change 7 deleted "cart", `findLast('cart')` is 7, and a leader
+ * that has only changes up to 6 must not write that key.
  */
 
 const maxKeys = 10_000;

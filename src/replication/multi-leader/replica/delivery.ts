@@ -1,7 +1,7 @@
 /**
  * Causal delivery: applies each change of other leaders once, and only after the changes that its writer had seen (its
- * causes). If an update from n2 overtakes the insert from n1 that it follows, the update is held in memory, and applied
- * when the insert has arrived. The ledger's `have` is the version vector of the applied changes.
+ * causes). If an update from n2 overtakes the insert from n1 that it follows, the update is held in memory, and applied when
+ * the insert has arrived. The ledger's `have` is the version vector of the applied changes.
  */
 import type { ActorId } from '../../causality/actor.ts';
 import { counterIn, covers } from '../../causality/version-vector.ts';

@@ -1,7 +1,7 @@
 /**
  * Synchronous conflict detection (`detection=sync`): before a leader makes a write, it asks all other regions. To write
- * "cart", n1 sends `prepare` with its `have`, the version vector of its changes. n2 objects if it has a write of "cart"
- * that n1 lacks, or if it is asking about "cart" itself. Then n1 refuses the write. Nobody takes a lock.
+ * "cart", n1 sends `prepare` with its `have`, the version vector of its changes. n2 objects if it has a write of "cart" that
+ * n1 lacks, or if it is asking about "cart" itself. Then n1 refuses the write. Nobody takes a lock.
  */
 import type { NodeId } from '../../node-id.ts';
 import { covers, counterIn } from '../../causality/version-vector.ts';

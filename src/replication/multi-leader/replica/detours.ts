@@ -73,10 +73,7 @@ export class Detours {
     return this.#core.hasEdge(from, to) && !this.#core.relays({ from, to }, origin);
   }
 
-  /**
-   * After a failover, only third leaders may have the last changes of the old leader. Then even `forward-after=off` asks
-   * them.
-   */
+  /** After a failover, only third leaders may have the old leader's last changes. Then even `forward-after=off` asks them. */
   #waitMs(origin: ActorId, heard: readonly PeerLeader[]): number {
     const { forwardAfterMs, suspectMs, regions } = this.#core.settings;
     const isReplaced = heard.some(

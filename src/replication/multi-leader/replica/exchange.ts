@@ -1,9 +1,8 @@
 /**
- * A leader's replication with the leaders of other regions, for as long as it leads one epoch. At each tick it sends
- * them its `have`, the version vector of the changes that it has applied. If n2 reports {n1: 3}, and this leader, n1,
- * has made 5 changes, the `sender` for n2 streams changes 4 and 5. Incoming changes go through `delivery`, which orders
- * them, to the `ledger`, which writes them. A peer whose log lacks the needed changes sends its whole state, which the
- * ledger merges.
+ * A leader's replication with the leaders of other regions, for as long as it leads one epoch. At each tick it sends them
+ * its `have`, the version vector of the changes that it has applied. If n2 reports {n1: 3}, and this leader, n1, has made 5
+ * changes, the `sender` for n2 streams changes 4 and 5. Incoming changes go through `delivery`, which orders them, to the
+ * `ledger`, which writes them. A peer whose log lacks the needed changes sends its whole state, which the ledger merges.
  */
 import type { Entry } from '../../log/entry.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -178,10 +177,7 @@ export class LeaderExchange {
     this.delivery.release();
   }
 
-  /**
-   * Sends the peers what is due. Only committed entries may be sent, so after a write this waits for the input
-   * `appended`.
-   */
+  /** Sends the peers what is due. Only committed entries may be sent, so after a write this waits for the input `appended`. */
   #flush(peers: readonly PeerLeader[], fresh: readonly Entry[] = []): void {
     if (this.ledger.hasUnsaved || this.#core.store.log.last().index !== this.#committedIndex) return;
     for (const peer of peers) {

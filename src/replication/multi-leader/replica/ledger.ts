@@ -1,9 +1,9 @@
 /**
- * The only part of a leader that writes rows. It applies a change, whether local or from another leader, to its key,
- * records any conflict, and updates the totals of the region. A put of "cart" thus changes the rows `k/cart` and `t/`.
+ * The only part of a leader that writes rows. It applies a change, whether local or from another leader, to its key, records
+ * any conflict, and updates the totals of the region. A put of "cart" thus changes the rows `k/cart` and `t/`.
  *
- * The changes of one turn share a log entry, which the ledger buffers. Until `save`, only the ledger knows those rows.
- * The region's `have` is the version vector of all applied changes. This leader's changes count under its `actor`.
+ * The changes of one turn share a log entry, which the ledger buffers. Until `save`, only the ledger knows those rows. The
+ * region's `have` is the version vector of all applied changes. This leader's changes count under its `actor`.
  */
 import { cutEventKey } from '../../events/conflict-event.ts';
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
@@ -40,8 +40,8 @@ import { OpenEntry } from './open-entry.ts';
 import type { HandlerAnswer } from '../data/tools.ts';
 
 /**
- * A larger merge becomes several entries, because each must fit into a message to a follower. So a follower can show a
- * part of a merge. If it is then promoted, and all other copies are lost, it keeps keys that `have` does not explain.
+ * A larger merge becomes several entries, because each must fit into a message to a follower. So a follower can show a part
+ * of a merge. If it is then promoted, and all other copies are lost, it keeps keys that `have` does not explain.
  */
 const mergeEntryChars = 4 * 1024 * 1024;
 /** Changes share an entry up to this size. A sender and the trimming of the log cannot take a part of one. */
@@ -101,9 +101,7 @@ export class Ledger {
     return this.#entry.hasChanges;
   }
 
-  /**
-   * Appends the buffered entry to the log. Call it before anything else uses the rows or the log, and before the commit.
-   */
+  /** Appends the buffered entry to the log. Call it before anything else uses the rows or the log, and before the commit. */
   save(): void {
     if (this.hasUnsaved) this.#append();
     else this.#entry = new OpenEntry(this.#core);
@@ -127,8 +125,8 @@ export class Ledger {
   }
 
   /**
-   * Merges all keys of another leader into the local ones, and returns the number of keys that changed. A merge never
-   * shares an entry with changes. Both leaders hold the whole state in memory, and serve nothing during that step.
+   * Merges all keys of another leader into the local ones, and returns the number of keys that changed. A merge never shares
+   * an entry with changes. Both leaders hold the whole state in memory, and serve nothing during that step.
    */
   merge(
     from: ActorId,
@@ -268,10 +266,7 @@ function isUnfinished({ early, computed }: StoredKey): boolean {
   return early !== undefined || computed?.error !== undefined;
 }
 
-/**
- * Runs Yjs or the user's handler, if the value of the key depends on them. The result is stored, but each region
- * computes its own.
- */
+/** Runs Yjs or the user's handler, if the key's value depends on them. Each region computes and stores its own result. */
 function computeValue(core: MultiLeaderCore, key: string, stored: StoredKey): HandlerAnswer | undefined {
   const { tools, settings, traffic } = core;
   if (collectionsOf(stored).includes('text'))

@@ -1,7 +1,7 @@
 /**
- * Buffers the next entry of a leader's log, so that the changes of one turn share it. After two puts of "cart", the
- * entry has both changes, but the row `k/cart` only once, with its last value. `get` sees the buffered rows; the store
- * sees none of them before `append`.
+ * Buffers the next entry of a leader's log, so that the changes of one turn share it. After two puts of "cart", the entry
+ * has both changes, but the row `k/cart` only once, with its last value. `get` sees the buffered rows; the store sees none
+ * of them before `append`.
  */
 import type { IdentifiedWrite } from '../../log/entry.ts';
 import type { Epoch } from '../../log/position.ts';

@@ -1,7 +1,7 @@
 /**
- * What a leader knows about the leader of another region, and the receiving end of the stream from it. The receiver
- * chooses the stream's id, and the sender numbers its messages. If message 4 arrives while 3 is expected, one was lost:
- * the receiver chooses a new id, which asks the sender to start again with all that the receiver lacks.
+ * What a leader knows about the leader of another region, and the receiving end of the stream from it. The receiver chooses
+ * the stream's id, and the sender numbers its messages. If message 4 arrives while 3 is expected, one was lost: the receiver
+ * chooses a new id, which asks the sender to start again with all that the receiver lacks.
  */
 import type { ActorId } from '../../causality/actor.ts';
 import type { NodeId } from '../../node-id.ts';

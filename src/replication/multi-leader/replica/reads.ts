@@ -1,7 +1,7 @@
 /**
- * Serves reads from a node's own rows, without asking other nodes. The conflict policy turns the stored versions of a
- * key into values. If concurrent writes have left "Oslo" and "Lima", a get under `record` returns both, with a context
- * for the next write. A scan returns one value for each key, the last one.
+ * Serves reads from a node's own rows, without asking other nodes. The conflict policy turns the stored versions of a key
+ * into values. If concurrent writes have left "Oslo" and "Lima", a get under `record` returns both, with a context for the
+ * next write. A scan returns one value for each key, the last one.
  */
 import { assert } from '../../../lib/assert.ts';
 import { formatContext } from '../../causality/context.ts';

@@ -1,7 +1,7 @@
 /**
- * Saves the writes that a failover would lose. Suppose that the old leader had made changes 4 and 5, which the new
- * leader lacks. On rejoining, it cuts them off its log, and this class offers them to the new leader. They keep their
- * origin and their counters, so they are simply concurrent with the new leader's writes.
+ * Saves the writes that a failover would lose. Suppose that the old leader had made changes 4 and 5, which the new leader
+ * lacks. On rejoining, it cuts them off its log, and this class offers them to the new leader. They keep their origin and
+ * their counters, so they are simply concurrent with the new leader's writes.
  */
 import { covers, formatDot, joinClocks, sameDot, withDot, type Dot } from '../../causality/version-vector.ts';
 import { changeBytes, changesIn, isDeliverable, type Change } from '../data/change.ts';
@@ -29,8 +29,8 @@ export class Salvage {
   }
 
   /**
-   * `salvaging` counts the cut changes that can be applied, and `stranded` those whose causes the region lacks. `cut` is
-   * a version vector of both, with their causes.
+   * `salvaging` counts the cut changes that can be applied, and `stranded` those whose causes the region lacks. `cut` is a
+   * version vector of both, with their causes.
    */
   count(): Pick<MultiLeaderStatus, 'salvaging' | 'stranded' | 'cut'> {
     const salvaging = this.#listDeliverable().length;

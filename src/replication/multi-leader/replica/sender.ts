@@ -3,8 +3,7 @@
  * reports its `have` (the version vector of its applied changes) with a `wish` (its request for a stream). If it has
  * {eu: 3}, the sender finds the log entry with eu's change 4 and sends from there, with about 1 MiB unconfirmed at most.
  *
- * If the log no longer has the needed changes, the sender sends all its keys (its *state*) instead, which the peer
- * merges.
+ * If the log no longer has the needed changes, the sender sends all its keys (its *state*) instead, which the peer merges.
  */
 import type { Entry } from '../../log/entry.ts';
 import type { Pair } from '../../store/read-answer.ts';
@@ -83,10 +82,7 @@ export class ChangeSender {
       });
   }
 
-  /**
-   * Sends as much as the window allows. All entries must be committed. `fresh` has the newest ones, if the caller has
-   * them.
-   */
+  /** Sends as much as the window allows. All entries must be committed. `fresh` has the newest ones, if the caller has them. */
   pump(fresh: readonly Entry[]): void {
     const { store, region } = this.#core;
     if (this.#wish === null || !this.#core.hasEdge(region, this.#peer.region)) return;
@@ -167,10 +163,7 @@ export class ChangeSender {
     return low;
   }
 
-  /**
-   * Whether the peer lacks a change, and is to get it from this leader: by the topology, or because it has asked for
-   * that origin.
-   */
+  /** Whether the peer lacks a change, and is to get it from this leader: by the topology, or at its own request. */
   #needs(dot: Dot): boolean {
     if (dot.actor === this.#peer.actor || covers(this.#sent, dot)) return false;
     return (

@@ -1,7 +1,7 @@
 /**
- * Turns an increment, or an edit of a set, map or text, into a version of one *part* of its key. Writes of different
- * parts do not replace each other, which makes these types conflict-free. "Add milk" writes the part "milk" of a set.
- * "Increment by 2" at eu, whose increments sum to 5 so far, writes 7 to eu's part of the counter.
+ * Turns an increment, or an edit of a set, map or text, into a version of one *part* of its key. Writes of different parts
+ * do not replace each other, which makes these types conflict-free. "Add milk" writes the part "milk" of a set. "Increment
+ * by 2" at eu, whose increments sum to 5 so far, writes 7 to eu's part of the counter.
  */
 import { unreachable } from '../../../lib/assert.ts';
 import { hash48 } from '../../../lib/hash.ts';
@@ -50,11 +50,11 @@ export function planIncrement(
 }
 
 /**
- * An edit replaces the versions of one element or field, and gives an empty key its type. It rewrites the whole row of
- * the key, so large collections are slow.
+ * An edit replaces the versions of one element or field, and gives an empty key its type. It rewrites the whole row of the
+ * key, so large collections are slow.
  *
- * A text is one part: each version is a whole document, and Yjs merges them. So a text that is edited during its
- * deletion stays whole.
+ * A text is one part: each version is a whole document, and Yjs merges them. So a text that is edited during its deletion
+ * stays whole.
  */
 export function planEdit(
   { settings, tools }: MultiLeaderCore,

@@ -1,10 +1,9 @@
 /**
- * Carries out one write of a client at a leader: checks it, makes the change, and gives that to the ledger. A refused
- * write changes nothing. A write replaces the versions that its *context* covers, which is normally all that the leader
- * has.
+ * Carries out one write of a client at a leader: checks it, makes the change, and gives that to the ledger. A refused write
+ * changes nothing. A write replaces the versions that its *context* covers, which is normally all that the leader has.
  *
- * Under the policy `record`, the context is only what the client has read. If the key has "Oslo" and "Lima", and the
- * client has read only "Oslo", its put of "Rome" leaves "Lima" and "Rome" as siblings.
+ * Under the policy `record`, the context is only what the client has read. If the key has "Oslo" and "Lima", and the client
+ * has read only "Oslo", its put of "Rome" leaves "Lima" and "Rome" as siblings.
  */
 import { assert } from '../../../lib/assert.ts';
 import { formatDuration } from '../../../lib/duration.ts';
@@ -54,8 +53,8 @@ export class LocalWrite {
   }
 
   /**
-   * The reply to a retry of a write that this region has made. Other regions do not recognise the retry. The position of
-   * the write is not stored.
+   * The reply to a retry of a write that this region has made. Other regions do not recognise the retry. The position of the
+   * write is not stored.
    */
   findRepeated(): Outcome | null {
     const { client, seq } = this.#request;
@@ -108,8 +107,8 @@ export class LocalWrite {
   }
 
   /**
-   * Under `lww-wall`, a put or a deletion from a slow clock loses at once, but would still replace the edits and
-   * increments that it has seen. True for such a write, which must be refused.
+   * Under `lww-wall`, a put or a deletion from a slow clock loses at once, but would still replace the edits and increments
+   * that it has seen. True for such a write, which must be refused.
    */
   #losesToEdits(stored: StoredKey, { kind }: WriteOp): boolean {
     const { settings } = this.#core;

@@ -1,7 +1,7 @@
 /**
  * Declares what a *mesh* (database servers that all take writes) adds to a snapshot of its status, and how tables and
- * pictures show that. For example, a server that cannot apply a transaction of n2 gets the cell "n2" in the column
- * HALTED AT.
+ * pictures show that. For example, a server that cannot apply a transaction of n2 gets the cell "n2" in the column HALTED
+ * AT.
  */
 import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
@@ -80,8 +80,8 @@ export function listMeshFields(unit: string): ModeFields {
 }
 
 /**
- * The fields for servers that keep concurrent writes as revisions, as CouchDB does. They never halt, and they count only
- * the conflicts that are still open.
+ * The fields for servers that keep concurrent writes as revisions, as CouchDB does. They never halt, and they count only the
+ * conflicts that are still open.
  */
 export function listRevisionMeshFields(unit: string): ModeFields {
   const { page, cluster, replica, ...usual } = listMeshFields(unit);

@@ -1,7 +1,7 @@
 /**
- * Lists the health problems of a *mesh*: database servers that all take writes, and copy from each other (their
- * *sources*). If n1 cannot apply an insert of n2 because it has the same key, the finding is that n1 has "halted at a
- * transaction from n2", with the advice to run `skip n1`.
+ * Lists the health problems of a *mesh*: database servers that all take writes, and copy from each other (their *sources*).
+ * If n1 cannot apply an insert of n2 because it has the same key, the finding is that n1 has "halted at a transaction from
+ * n2", with the advice to run `skip n1`.
  */
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';

@@ -1,7 +1,7 @@
 /**
- * The multi-leader mode on real database servers: a *mesh*, in which every server takes writes and copies those of
- * others. An engine passes the facts in which it differs, and gets the mode's options, operations and status. CouchDB,
- * for example, sets `keepsRevisions`, and so gets siblings, contexts and the option `offline`.
+ * The multi-leader mode on real database servers: a *mesh*, in which every server takes writes and copies those of others.
+ * An engine passes the facts in which it differs, and gets the mode's options, operations and status. CouchDB, for example,
+ * sets `keepsRevisions`, and so gets siblings, contexts and the option `offline`.
  */
 import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
 import type { Op } from '../../requests/request.ts';

@@ -1,8 +1,7 @@
 /**
- * Turns the statuses of a *mesh* (database servers that all take writes) into the report that `replab status` shows.
- * Each server has a position in the writes of each *origin*, the server that made them. If n1 has written 10
- * transactions and n2 has applied 7 of them, n2 is 3 behind. If all positions are equal and two digests differ, the data
- * have diverged.
+ * Turns the statuses of a *mesh* (database servers that all take writes) into the report that `replab status` shows. Each
+ * server has a position in the writes of each *origin*, the server that made them. If n1 has written 10 transactions and n2
+ * has applied 7 of them, n2 is 3 behind. If all positions are equal and two digests differ, the data have diverged.
  */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count, someOf } from '../../../lib/text.ts';

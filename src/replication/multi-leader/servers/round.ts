@@ -1,8 +1,8 @@
 /**
- * Compares the servers of a *mesh* (database servers that all take writes) in one round of status probes. Each server
- * has a position in the writes of each *origin*, the server that made them. A server is behind by the sum of its
- * distances to the highest known positions: with {n1: 7, n3: 4} against {n1: 10, n3: 5}, by 4. The data have diverged
- * only if all servers have the same positions, and two digests differ.
+ * Compares the servers of a *mesh* (database servers that all take writes) in one round of status probes. Each server has a
+ * position in the writes of each *origin*, the server that made them. A server is behind by the sum of its distances to the
+ * highest known positions: with {n1: 7, n3: 4} against {n1: 10, n3: 5}, by 4. The data have diverged only if all servers
+ * have the same positions, and two digests differ.
  */
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -28,10 +28,7 @@ export interface MeshRules {
 export interface MeshNode {
   readonly id: NodeId;
   readonly status: MeshStatus;
-  /**
-   * With `keepsRevisions`, the lag counted in keys. The distance of positions would count a write once for each node
-   * that has it.
-   */
+  /** With `keepsRevisions`, the lag in keys. Positions would count a write once for each node that has it. */
   readonly backlog?: RevisionBacklog;
 }
 
@@ -69,7 +66,7 @@ export function readMeshRound(
     };
   });
 
-  // With these engines, the position of a silent origin is no goal that the others could be expected to reach.
+  // With `sendsOnlyOwn` or `keepsRevisions`, the position of an origin counts only while that origin responds.
   const needsOrigin = (rules.sendsOnlyOwn ?? rules.keepsRevisions) === true;
   const origins: Record<NodeId, number> = {};
   for (const origin of listOrigins(answered)) {

@@ -2,16 +2,14 @@ import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
 /**
- * The status of one server of a *mesh*: database servers that all take writes, and copy those of others. The status must
- * not change while nothing happens, because the digest is computed only then. `stopped` stays null when replication
- * halts, because the server still serves clients.
+ * The status of one server of a *mesh*: database servers that all take writes, and copy those of others. The status must not
+ * change while nothing happens, because the digest is computed only then. `stopped` stays null when replication halts,
+ * because the server still serves clients.
  */
 export interface MeshStatus extends ReplicaStatus {
   /** The position of its own writes, in the unit of the engine. It may also grow for other reasons. */
   readonly written: number;
-  /**
-   * For each other server, the `written` up to which reads here show that server's writes. A missing server counts as 0.
-   */
+  /** For each other server, the `written` up to which reads here show that server's writes. A missing server counts as 0. */
   readonly applied: Readonly<Record<NodeId, number>>;
   /** The nodes from which it is set up to copy. */
   readonly sources: readonly MeshSource[];
