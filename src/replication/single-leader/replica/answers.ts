@@ -19,7 +19,7 @@ import {
   type Result,
   type WriteOp,
 } from '../../requests/request.ts';
-import type { QuorumWatch } from './backing.ts';
+import type { QuorumWatch } from './quorum-watch.ts';
 import type { Core } from './core.ts';
 import type { Peers } from './peers.ts';
 import { PendingWrites, type PendingWrite } from './pending.ts';

@@ -20,7 +20,7 @@ import type { MessageInput } from '../../protocol.ts';
 import type { Request, RequestId } from '../../requests/request.ts';
 import { coveredIndex } from '../ack-rule.ts';
 import { Answers } from './answers.ts';
-import { QuorumWatch } from './backing.ts';
+import { QuorumWatch } from './quorum-watch.ts';
 import type { Core } from './core.ts';
 import { findMemberChange } from './member-change.ts';
 import { withVoters } from '../membership.ts';

@@ -10,7 +10,7 @@
  */
 import { epochAt, formatPosition, samePosition, type Position } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
-import type { QuorumWatch } from './backing.ts';
+import type { QuorumWatch } from './quorum-watch.ts';
 import type { Core } from './core.ts';
 import type { Subscribe } from '../message.ts';
 import { endCopy, type Peer, type Peers } from './peers.ts';

@@ -2,7 +2,7 @@ import type { Planted } from '../../planted/planted.ts';
 import { distant, electing } from './conditions.ts';
 
 const peers = 'replication/single-leader/replica/peers.ts';
-const backing = 'replication/single-leader/replica/backing.ts';
+const quorumWatch = 'replication/single-leader/replica/quorum-watch.ts';
 const voter = 'replication/single-leader/replica/voter.ts';
 const answers = 'replication/single-leader/replica/answers.ts';
 const follower = 'replication/single-leader/replica/follower-refusal.ts';
@@ -17,7 +17,7 @@ export const leaseBugs: readonly Planted[] = [
   },
   {
     bug: 'a lease lasts longer than the timeout',
-    edits: [[backing, 'leaseShare = 0.8', 'leaseShare = 1.5']],
+    edits: [[quorumWatch, 'leaseShare = 0.8', 'leaseShare = 1.5']],
     caughtBy: ['a lease needs a majority that has heard a heartbeat sent within the timeout'],
     options: electing({ sync: 'none' }, 'isolate'),
   },
