@@ -1,3 +1,11 @@
+/**
+ * Compares the result of a read at a replica with the leader's, and says how they differ:
+ *
+ *     replica: (id 1, total 10)   leader: (id 1, total 20)   →   the replica gave total = 10; the leader had 20
+ *
+ * The leader runs the read twice in one snapshot. A column that differs between these two runs is *volatile*, as `now()`
+ * is, and is left out of the comparison.
+ */
 import { shortenToCells } from '../../lib/cells.ts';
 import { count } from '../../lib/text.ts';
 import type { Repeated } from './read.ts';
@@ -32,8 +40,8 @@ const reordered = {
 } as const;
 
 /**
- * The leader's two answers come from one snapshot. A column that differs between them cannot be compared, and may hide a stored
- * value, as `now() - seen_at` does. `dataless` is the number of columns that always differ and have no such value, as `now()`.
+ * `first` and `second` are the leader's two results. `isOrdered`: the read has an ORDER BY. `dataless`: how many of its columns
+ * are only a time or a random value, such as `now()`. Any other volatile column may hide a stale value, as `now() - seen_at` does.
  */
 export function compareAnswers(
   replica: readonly AnswerRow[],
@@ -48,27 +56,38 @@ export function compareAnswers(
   }
   if (replica.some((row) => row.length !== columns.length))
     return contrast(count(replica[0]!.length, 'column'), String(columns.length));
-  const steady = [...columns.keys()].filter((at) => subtractRows(first, second, [at]).length === 0);
-  const hasVaried = steady.length < columns.length;
-  if ((hasVaried && steady.length === 0) || subtractRows(first, second, steady).length > 0) return varying;
-  const old = subtractRows(replica, first, steady);
-  if (old.length === 0) {
-    if (columns.length - steady.length > dataless) return varying;
-    const hasMoved = isOrdered && replica.some((row, i) => steady.some((at) => row[at] !== first[i]![at]));
+
+  const stable = [...columns.keys()].filter((at) => subtractRows(first, second, [at]).length === 0);
+  const volatileCount = columns.length - stable.length;
+  if (volatileCount > 0 && stable.length === 0) return varying;
+  // Each column can have the same values in both runs, and still be combined into other rows.
+  if (subtractRows(first, second, stable).length > 0) return varying;
+
+  const staleRows = subtractRows(replica, first, stable);
+  if (staleRows.length === 0) {
+    if (volatileCount > dataless) return varying;
+    const hasMoved = isOrdered && replica.some((row, i) => stable.some((at) => row[at] !== first[i]![at]));
     return hasMoved ? reordered : { kind: 'same' };
   }
-  const [fresh] = subtractRows(first, replica, steady);
-  const at = steady.find((one) => old[0]![one] !== fresh![one])!;
-  const column = columns[at]!;
-  const [was, is] = [old[0]![at]!, fresh![at]!].map((value) =>
-    value === null ? 'null' : column.show(value),
-  );
-  if (old.length > 1)
-    return { kind: 'differs', detail: `${old.length} of ${countRows(replica)} differed from the leader's` };
+  if (staleRows.length > 1)
+    return {
+      kind: 'differs',
+      detail: `${staleRows.length} of ${countRows(replica)} differed from the leader's`,
+    };
+
+  const staleRow = staleRows[0]!;
+  const freshRow = subtractRows(first, replica, stable)[0]!;
+  const changed = stable.find((at) => staleRow[at] !== freshRow[at])!;
+  return describeValues(columns[changed]!, staleRow[changed]!, freshRow[changed]!);
+}
+
+function describeValues(column: AnswerColumn, atReplica: string | null, atLeader: string | null): Differs {
+  const stale = atReplica === null ? 'null' : column.show(atReplica);
+  const fresh = atLeader === null ? 'null' : column.show(atLeader);
   const difference: Differs =
-    was === null || is === null || was === is
+    stale === null || fresh === null || stale === fresh
       ? { kind: 'differs', detail: `the replica gave another value of ${column.name} than the leader` }
-      : contrast(`${column.name} = ${was}`, is!);
+      : contrast(`${column.name} = ${stale}`, fresh);
   return column.isStored ? { ...difference, cause: 'update' } : difference;
 }
 
@@ -80,7 +99,7 @@ function countRows({ length }: readonly AnswerRow[]): string {
   return length === 0 ? 'no row' : count(length, 'row');
 }
 
-/** The rows that remain when each of `others` has taken one that is equal in these columns. */
+/** `rows` minus `others` as multisets (SQL's EXCEPT ALL). Rows are compared only in these columns. */
 function subtractRows(
   rows: readonly AnswerRow[],
   others: readonly AnswerRow[],

@@ -1,3 +1,10 @@
+/**
+ * Remembers the commits of the user's program in the order of their acknowledgements, so that the check for stale reads can
+ * tell which of them a replica lacked.
+ *
+ * For example, the program commits A, B and C, one after the other, and then reads at a replica that has replayed B but not
+ * C. `listLacking` yields C and stops at B: a replica replays in order, so it has all that was acknowledged before B began.
+ */
 import type { Commit } from '../../model/commit.ts';
 import { qualifyTable, type ReadMoment } from './read.ts';
 import { hasTransaction, type ReplayPoint } from './visibility.ts';
@@ -8,41 +15,40 @@ interface Entry {
   readonly after: number;
 }
 
-/** The program's commits, in the order of their acknowledgements. */
 export class CommitLedger {
   resets = 0;
-  readonly #room: number;
+  readonly #capacity: number;
   readonly #inFlight = new Set<Entry>();
   #entries: Entry[] = [];
-  /** The number of commits before `#entries`. */
-  #first = 0;
+  /** The number of commits before `#entries`. A full ledger drops its older half. */
+  #dropped = 0;
   /** The number of commits before the last reset. */
-  #undone = 0;
+  #beforeReset = 0;
 
-  constructor(room = 50_000) {
-    this.#room = room;
+  constructor(capacity = 50_000) {
+    this.#capacity = capacity;
   }
 
   get acknowledged(): number {
-    return this.#first + this.#entries.length;
+    return this.#dropped + this.#entries.length;
   }
 
-  /** Returns the function that ends the commit. It takes `Commit.transaction`, if only the answer tells it. */
+  /** Returns the function that ends the commit. It takes `Commit.transaction`, if only the reply tells it. */
   begin(commit: Commit): (isAcknowledged: boolean, transaction?: string) => void {
     const entry = { commit, after: this.acknowledged };
     this.#inFlight.add(entry);
     return (isAcknowledged, transaction) => {
       if (!this.#inFlight.delete(entry) || !isAcknowledged) return;
       if (transaction !== undefined) entry.commit = { ...commit, transaction };
-      if (this.#entries.push(entry) > this.#room)
-        this.#first += this.#entries.splice(0, this.#room >> 1).length;
+      if (this.#entries.push(entry) > this.#capacity)
+        this.#dropped += this.#entries.splice(0, this.#capacity >> 1).length;
     };
   }
 
-  /** After a reset, the writes are gone, and the server may use their ids again. */
+  /** After a reset of the cluster, the writes are gone, and the server may use their transaction ids again. */
   forget(): void {
     this.resets += 1;
-    this.#undone = this.#first = this.acknowledged;
+    this.#beforeReset = this.#dropped = this.acknowledged;
     this.#entries = [];
     this.#inFlight.clear();
   }
@@ -56,25 +62,25 @@ export class CommitLedger {
     database,
     replay,
   }: ReadMoment): Generator<Commit | null, undefined, undefined> {
-    let replayed = this.#undone;
-    for (let at = acknowledged - 1; at >= replayed; at -= 1) {
-      if (at < this.#first) return yield null;
-      const { commit, after } = this.#entries[at - this.#first]!;
+    let knownReplayed = this.#beforeReset;
+    for (let at = acknowledged - 1; at >= knownReplayed; at -= 1) {
+      if (at < this.#dropped) return yield null;
+      const { commit, after } = this.#entries[at - this.#dropped]!;
       if (commit.transaction !== undefined && hasTransaction(replay, commit.transaction))
-        replayed = Math.max(replayed, after);
+        knownReplayed = Math.max(knownReplayed, after);
       else if (isInDatabase(commit, database)) yield commit;
     }
   }
 
-  /** Whether the leader's snapshot may have a write to these tables that the program had not heard of at that moment. */
+  /** Whether the leader's `snapshot` may contain a write to these tables that was acknowledged only after the read's moment. */
   hasLaterWrite(
     { acknowledged, database }: ReadMoment,
     tables: readonly string[] | null,
     snapshot: ReplayPoint | null,
   ): boolean {
     return (
-      acknowledged < this.#first ||
-      [...this.#entries.slice(acknowledged - this.#first), ...this.#inFlight].some(
+      acknowledged < this.#dropped ||
+      [...this.#entries.slice(acknowledged - this.#dropped), ...this.#inFlight].some(
         ({ commit }) =>
           isInDatabase(commit, database) && mayHaveWritten(commit, tables) && mayBeVisible(commit, snapshot),
       )
@@ -95,10 +101,10 @@ export function isInDatabase(commit: Commit, database: ReadMoment['database']): 
   return database === null || commit.database === database;
 }
 
-/** Null stands for all tables. */
+/** `tables` null stands for all tables. A commit whose tables are unknown may have written to any. */
 export function mayHaveWritten(commit: Commit, tables: readonly string[] | null): boolean {
   const isUnknown = commit.isOpaque === true || commit.tables.length === 0;
   const isWritten = (table: string): boolean =>
-    commit.tables.some((one) => one === table || qualifyTable(commit.database ?? '', one) === table);
+    commit.tables.some((name) => name === table || qualifyTable(commit.database ?? '', name) === table);
   return tables?.some((table) => isUnknown || isWritten(table)) ?? true;
 }

@@ -1,4 +1,8 @@
-/** The parts of naming a read that are the same for each protocol. */
+/**
+ * Describes a read for the report of stale reads, in the same way for each protocol. For `select * from t where id = 7`
+ * with a comment that names its caller, `findOrigin` gives the pattern `select * from t where id = *` as `acceptAs` (its
+ * key in the file of accepted results), and the comment separately.
+ */
 import { formatHash, hash48 } from '../../lib/hash.ts';
 import type { Commit } from '../../model/commit.ts';
 import { cutOutMiddle } from '../../model/read-report.ts';
@@ -7,17 +11,18 @@ import type { ReadOrigin } from './read.ts';
 
 const longestPattern = 600;
 
-/** This takes the whole text, because the conditions and the comment of an ORM's query may come after a wording's end. */
+/** This needs all tokens: the text that users see is truncated, and an ORM puts its conditions and its comment at the end. */
 export function findOrigin(
   tokens: readonly string[],
   dialect: WordingDialect,
   parameters: readonly string[],
 ): ReadOrigin {
-  const bare: string[] = [];
+  const withoutComments: string[] = [];
   for (const token of tokens)
-    if (!dialect.isSpace(token)) bare.push(token);
-    else if (bare.at(-1) !== ' ') bare.push(' ');
-  const { pattern } = wordTokens(bare, dialect, false, Infinity);
+    if (!dialect.isSpace(token)) withoutComments.push(token);
+    else if (withoutComments.at(-1) !== ' ') withoutComments.push(' ');
+  const { pattern } = wordTokens(withoutComments, dialect, false, Infinity);
+
   const comments = tokens.filter((token) => dialect.isSpace(token) && token.trim() !== '');
   return {
     acceptAs:
@@ -33,6 +38,7 @@ export function findOrigin(
   };
 }
 
+/** Whether one of the SQL texts mentions a table of the commit. Schemas and letter case are ignored. */
 export function namesTableOf({ tables }: Pick<Commit, 'tables'>, texts: readonly string[]): boolean {
   const split = (text: string): readonly string[] => text.toLowerCase().split(/[^\p{L}\w$]+/u);
   const words = new Set(texts.flatMap(split));

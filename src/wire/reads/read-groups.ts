@@ -1,3 +1,8 @@
+/**
+ * Groups the findings of the check for stale reads by statement, in bounded memory. A thousand stale reads of `select *
+ * from orders where id = *` become one group with `times` 1000. It lists the writes that they missed, and their *callers*:
+ * the different SQL comments of the reads, each with a few sets of parameters.
+ */
 import type { Commit } from '../../model/commit.ts';
 import { cutOutMiddle, type UnseenWrite, type ReadCaller, type ReadGroup } from '../../model/read-report.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -17,7 +22,7 @@ interface Group extends Pick<ReadGroup, 'statement' | 'pattern' | 'detail'> {
   readonly callers: Map<string, ReadCaller>;
 }
 
-/** The report travels in one line of the control socket. */
+/** The report must fit into one line of the control socket. `callerText` is for the characters of all callers together. */
 const limits = {
   groups: 100,
   writes: 5,
@@ -27,62 +32,78 @@ const limits = {
   values: 5,
   callerText: 120_000,
 };
+/** The characters that a caller takes in the report besides its comment and values. */
+const callerOverhead = 40;
 /** The id of a trace or a request does not make another caller. */
 const requestId = /\b[\da-f][\da-f-]{15,}\b/gi;
 
-/** Counts findings by statement, in bounded memory. */
 export class ReadGroups {
+  /** The number of findings that came after the limit of groups was reached. */
   unlisted = 0;
   readonly #groups = new Map<string, Group>();
   #callerText = 0;
 
   add(finding: ReadFinding): void {
-    const { statement, pattern, acceptAs, node, detail, missed } = finding;
-    if (!this.#groups.has(acceptAs) && this.#groups.size < limits.groups)
-      this.#groups.set(acceptAs, {
-        statement,
-        pattern,
-        detail,
-        times: 0,
-        nodes: new Set(),
-        missed: new Map(),
-        callers: new Map(),
-      });
-    const group = this.#groups.get(acceptAs);
-    if (group === undefined) {
+    const group = this.#groups.get(finding.acceptAs) ?? this.#addGroup(finding);
+    if (group === null) {
       this.unlisted += 1;
       return;
     }
+
     group.times += 1;
-    group.nodes.add(node);
+    group.nodes.add(finding.node);
     this.#addCaller(group, finding);
-    for (const { pattern: key, ...newest } of missed) {
-      const write = group.missed.get(key) ?? {
-        statement: cutOutMiddle(newest.statement, limits.text),
-        tables: newest.tables.slice(0, limits.tables),
+    for (const { pattern, statement, tables } of finding.missed) {
+      const write = group.missed.get(pattern) ?? {
+        statement: cutOutMiddle(statement, limits.text),
+        tables: tables.slice(0, limits.tables),
         times: 0,
       };
-      if (write.times > 0 || group.missed.size < limits.writes)
-        group.missed.set(key, { ...write, times: write.times + 1 });
+      if (group.missed.has(pattern) || group.missed.size < limits.writes)
+        group.missed.set(pattern, { ...write, times: write.times + 1 });
     }
+  }
+
+  #addGroup({ acceptAs, statement, pattern, detail }: ReadFinding): Group | null {
+    if (this.#groups.size >= limits.groups) return null;
+    const group: Group = {
+      statement,
+      pattern,
+      detail,
+      times: 0,
+      nodes: new Set(),
+      missed: new Map(),
+      callers: new Map(),
+    };
+    this.#groups.set(acceptAs, group);
+    return group;
   }
 
   #addCaller({ callers }: Group, { comment, parameters }: ReadOrigin): void {
     const key = comment.replaceAll(requestId, '');
-    const old = callers.get(key) ?? { comment: cutOutMiddle(comment, limits.text), times: 0, parameters: [] };
+    const caller = callers.get(key) ?? {
+      comment: cutOutMiddle(comment, limits.text),
+      times: 0,
+      parameters: [],
+    };
+    const isNewCaller = caller.times === 0;
     const values = parameters.join();
-    const isNew =
+    const addsValues =
       values !== '' &&
-      old.parameters.length < limits.values &&
-      old.parameters.every((one) => one.join() !== values);
-    this.#callerText += (old.times === 0 ? old.comment.length + 40 : 0) + (isNew ? values.length : 0);
-    const hasRoom = this.#callerText < limits.callerText;
-    if (hasRoom || old.times > 0)
-      callers.set(key, {
-        ...old,
-        times: old.times + 1,
-        ...(hasRoom && isNew && { parameters: [...old.parameters, parameters] }),
-      });
+      caller.parameters.length < limits.values &&
+      caller.parameters.every((listed) => listed.join() !== values);
+
+    if (isNewCaller) this.#callerText += caller.comment.length + callerOverhead;
+    if (addsValues) this.#callerText += values.length;
+    // Beyond the limit, known callers are still counted, but no text is added.
+    const isWithinLimit = this.#callerText < limits.callerText;
+    if (isNewCaller && !isWithinLimit) return;
+
+    callers.set(key, {
+      ...caller,
+      times: caller.times + 1,
+      ...(isWithinLimit && addsValues && { parameters: [...caller.parameters, parameters] }),
+    });
   }
 
   list(): readonly ReadGroup[] {
