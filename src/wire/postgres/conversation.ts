@@ -7,7 +7,7 @@
  * the COMMIT, and then release its reply. The host may drop the COMMIT or the reply. Later messages wait for the steps.
  *
  * On traffic that it cannot follow, the conversation *steps aside*: from then on, all bytes pass unread.
- * README.md has the rules.
+ * While no commits are wanted, no steps run. The session is still tracked: a program prepares statements before a trap is armed.
  */
 import { assert } from '../../lib/assert.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
@@ -26,7 +26,10 @@ const stepsByType: Readonly<Record<string, (exchange: PgExchange, message: Uint8
   S: passPgSync,
 };
 
-/** How many bytes of a message that is not gathered are copied, to track the session's statements and portals. */
+/**
+ * How many bytes of a message that is not gathered are copied, to track the session's statements and portals. The types are
+ * Query, Parse, Bind, Describe, Execute and Close. Otherwise such a message, like the data of a COPY, passes as it arrives.
+ */
 const keptByType: Readonly<Record<string, number>> = {
   Q: 65_536,
   P: 2 ** 20,
@@ -39,6 +42,7 @@ const clientTypes = 'PBDESQCHFdcfpX';
 const maxSessionBytes = 64 * 2 ** 20;
 /** A longer pipeline waits. Its replies overflow the server's buffer, so they come without a Flush. */
 const maxOpenRequests = 20_000;
+/** The proxy itself declines a request for TLS or GSS encryption, so that the client goes on in plain text. */
 const noEncryption = Uint8Array.of('N'.charCodeAt(0));
 
 export class PgConversation implements Conversation {

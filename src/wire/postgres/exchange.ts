@@ -1,3 +1,10 @@
+/**
+ * Lets the proxy run its own SQL inside a client's PostgreSQL session, unseen by the client.
+ *
+ * The code that does so is written as *steps*: generators that yield a condition whenever they must wait for the server.
+ * For example, `yield* exchange.ask('select 1')` sends Parse, Bind, Execute and Flush, waits for the replies, hides them
+ * from the client, and returns the request with its `rows`. Meanwhile the client's next messages wait.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { ConversationHost, PendingCommit } from '../conversation.ts';
@@ -9,33 +16,34 @@ import { PgSessionState } from './session.ts';
 import type { PgSql } from './statements.ts';
 import { PgReadProbe } from './reads/probe.ts';
 
-/** Work that waits for the server. It yields the condition on which it goes on. Meanwhile the client's next messages wait. */
+/** Steps resume once the condition that they have yielded is true. */
 export type PgSteps<T = void> = Generator<() => boolean, T, void>;
 
-/** A name of its own leaves the client's unnamed statement and portal alone. */
+/** The name of the proxy's statement and portal. Unnamed ones would replace the client's unnamed statement and portal. */
 export const hiddenPgName = 'replab proxy';
 const flush = buildPgMessage('H');
 const sync = buildPgMessage('S');
+/** The numbers stand for zero bytes: no parameters or formats in the Bind, and no row limit in the Execute. */
 const bind = buildPgMessage('B', hiddenPgName, hiddenPgName, 6);
 const execute = buildPgMessage('E', hiddenPgName, 4);
-const closes = ['P', 'S'].map((what) => buildPgMessage('C', what + hiddenPgName));
+const closes = ['P', 'S'].map((portalOrStatement) => buildPgMessage('C', portalOrStatement + hiddenPgName));
 
-/** The means with which steps talk to the server in a client's session. */
 export class PgExchange {
   readonly host: ConversationHost;
   readonly session: PgSessionState;
   readonly replies: PgReplies;
   readonly toServer: ByteOutbox;
+  /** The part of the check for stale reads that runs in this session. */
   readonly probe: PgReadProbe = new PgReadProbe(this);
   /** Lets steps go on whose condition has become true without new bytes. */
   readonly wake: () => void;
-  /** The message of the client at which the steps work, until they send a part of it. */
+  /** The client's message that the steps are handling, until they send it or a part of it. */
   unsent: Uint8Array | null = null;
   /** A trap has taken the connection. */
   isOver = false;
   readonly #toClient: ByteOutbox;
   #pending: PendingCommit | null = null;
-  /** The client has got an error for the message at which the steps work. */
+  /** The client has got an error for the message that the steps are handling. */
   #hasShownError = false;
 
   constructor(host: ConversationHost, startup: ReadonlyMap<string, string>, wake: () => void) {
@@ -47,13 +55,14 @@ export class PgExchange {
     this.replies = new PgReplies(this.session, this.#toClient);
   }
 
+  /** `view` says which of the replies the client gets. */
   send(message: Uint8Array, view: PgView = 'whole', sql?: PgSql): PgRequest {
     if (view !== 'hidden') this.unsent = null;
     this.toServer.add(message);
     return this.session.noteRequest(String.fromCharCode(message[0]!), message, view, sql);
   }
 
-  /** Sends a statement of the proxy, and returns its Execute. */
+  /** Sends a statement of the proxy, closes its named statement and portal again, and returns its Execute. */
   sendOwn(sql: string, view: 'hidden' | 'commit' = 'hidden'): PgRequest {
     // After an error, the server has skipped the last Close.
     this.sendCloses();
@@ -72,7 +81,7 @@ export class PgExchange {
     return this.send(sync, 'hidden');
   }
 
-  /** A hidden question in the client's transaction. After an error, the server skips to the next Sync. */
+  /** Injects a query into the client's open transaction, without a Sync. After an error, the server skips to the next Sync. */
   *ask(sql: string): PgSteps<PgRequest> {
     const request = this.sendOwn(sql);
     yield* this.drain();
@@ -81,26 +90,27 @@ export class PgExchange {
     return request;
   }
 
-  /** A statement of the proxy, with a Sync. */
+  /** Injects a statement and a Sync, which commits it unless a transaction block is open. */
   *run(sql: string, view: 'hidden' | 'commit' = 'hidden'): PgSteps<PgRequest> {
     const request = this.sendOwn(sql, view);
     yield* this.finish(this.sendSync());
     return request;
   }
 
+  /** Waits for the replies to the request. Unless they end with ReadyForQuery, the server sends them only after a Flush. */
   *finish(request: PgRequest): PgSteps<PgRequest> {
     if (!request.endsReady) this.toServer.add(flush);
     if (!request.isDone) yield () => request.isDone;
     return request;
   }
 
-  /** Waits for the answers up to the last Sync or Query, or until the server wants the rows of a COPY. */
+  /** Waits for the replies up to the last Sync or Query, or until the server wants the rows of a COPY. */
   *awaitReady(): PgSteps {
     const { requests } = this.session;
     if (requests.readyCount > 0) yield () => requests.readyCount === 0 || requests.isCopying;
   }
 
-  /** Waits for all answers. False if the server would not run a statement now: it skips, or wants the rows of a COPY. */
+  /** Waits for all replies. False if the server would not run a statement now: it skips after an error, or awaits COPY data. */
   *drain(): PgSteps<boolean> {
     const { requests } = this.session;
     if (requests.first !== undefined && !requests.isCopying) {
@@ -110,25 +120,30 @@ export class PgExchange {
     return !requests.isCopying && requests.skipsAfter === null;
   }
 
-  /** Runs the steps that commit, between the two places where a trap can fire. False: the server has sent an error. */
+  /**
+   * Runs `start`, which sends the request that commits. A trap can drop that request or its reply; then this never returns.
+   * `commit` is null if the transaction has written nothing. Returns false if the server has sent an error.
+   */
   *commit(commit: Commit | null, start: () => PgSteps<PgRequest>): PgSteps<boolean> {
     if (commit === null) return (yield* start()).error === null;
     this.flush();
     const pending = this.host.beginCommit(commit);
     if (pending === null) return yield* this.#stop();
+
     this.#pending = pending;
     // A procedure may run for long, and report its progress in notices.
     this.replies.hold(commit.isOpaque ? 'results' : 'all');
     const { error } = yield* start();
     this.#pending = null;
     this.flush();
+
     if (error !== null) pending.fail();
     else if (!pending.succeed()) return yield* this.#stop();
     this.replies.release();
     return error === null;
   }
 
-  /** Gives the client the error of a question. It may take the place of the answer to the client's message. */
+  /** Gives the client the error of an injected query. It may take the place of the reply to the client's own message. */
   showError(error: Uint8Array): void {
     this.#hasShownError = true;
     this.replies.show(error);
@@ -150,7 +165,7 @@ export class PgExchange {
     this.#toClient.flush();
   }
 
-  /** Passes on all that it holds. */
+  /** Forwards all that it holds, before the proxy stops parsing this connection. */
   giveUp(restOfServer?: Uint8Array): void {
     this.#pending?.fail();
     if (this.unsent !== null) this.toServer.add(this.unsent);

@@ -1,13 +1,19 @@
+/**
+ * Tracks the prepared statements, or the portals, of a PostgreSQL session by name. An Execute names only a portal (a
+ * statement with its parameters bound), so the proxy needs these maps to know its SQL: after Parse `s1` of `commit` and
+ * Bind `p1` to `s1`, Execute `p1` is a commit.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { PgSql } from './statements.ts';
 
 /** A prepared statement, or a portal. */
 export interface PgNamed {
   readonly sql: PgSql | null;
-  /** Its place in `sql.statements`. */
+  /** Its index in `sql.statements`. */
   readonly index: number;
+  /** For a portal: the Bind message, with its parameters. */
   readonly bind: Uint8Array | null;
-  /** The server has answered the request that makes it. */
+  /** The server has replied to the request that creates it. */
   readonly isDone: boolean;
 }
 
@@ -19,7 +25,6 @@ function measure({ sql, bind }: PgNamed): number {
 /** The server ignores the rest of a name. */
 const maxName = 63;
 
-/** The prepared statements, or the portals, of a session. */
 export class PgNames {
   bytes = 0;
   readonly #entries = new Map<string, PgNamed>();
@@ -40,7 +45,10 @@ export class PgNames {
     );
   }
 
-  /** A pipeline uses a name before the server has accepted it. The result takes the change back. */
+  /**
+   * Like `set`, but returns a function that undoes the change. A pipeline uses a name before the server has accepted or
+   * refused it.
+   */
   propose(name: string, entry?: PgNamed): () => void {
     const old = this.get(name);
     this.set(name, entry);
@@ -49,7 +57,7 @@ export class PgNames {
     };
   }
 
-  /** The unnamed entry stays, and so do those that come later in a pipeline. */
+  /** For DEALLOCATE ALL or the end of a transaction. The unnamed entry stays, and so do those that a pipeline creates later. */
   clear(): void {
     for (const [name, entry] of this.#entries) if (name !== '' && entry.isDone) this.set(name);
   }

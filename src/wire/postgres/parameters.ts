@@ -1,17 +1,24 @@
+/**
+ * Reads the parameters of a Bind message of PostgreSQL, and formats them as literals for reports: the text `Ann` as
+ * `'Ann'`, and the binary integer `00 00 00 07` as `7`. After its header, a Bind has these fields:
+ *
+ *     portal\0 | statement\0 | u16 count | u16 format of each (1: binary) | u16 count | i32 length (-1: NULL) and bytes of each
+ */
 import { quoteParameter } from '../wording.ts';
 import { decodePgText, pgHeaderBytes, readPgInt } from './messages.ts';
 
-/** The values of a Bind. The message may be cut, and then a value may have fewer bytes than its `length`. */
+/** The proxy may have kept only the start of the message. Then a value may have fewer bytes than its `length`. */
 export function* splitPgBind(
   bind: Uint8Array,
 ): Generator<{ readonly bytes: Uint8Array; readonly length: number; readonly isBinary: boolean } | null> {
   const readShort = (at: number): number => (bind[at]! << 8) | bind[at + 1]!;
   const formatsAt = bind.indexOf(0, bind.indexOf(0, pgHeaderBytes) + 1) + 1;
-  const formats = readShort(formatsAt);
-  let at = formatsAt + 2 * formats + 4;
+  const formatCount = readShort(formatsAt);
+  let at = formatsAt + 2 * formatCount + 4;
   for (let i = 0, count = readShort(at - 2); i < count && at + 4 <= bind.length; i += 1) {
     const length = readPgInt(bind, at);
-    const isBinary = formats > 0 && readShort(formatsAt + 2 + (formats === 1 ? 0 : 2 * i)) === 1;
+    // No format means text for all values, and a single format applies to all.
+    const isBinary = formatCount > 0 && readShort(formatsAt + 2 + (formatCount === 1 ? 0 : 2 * i)) === 1;
     yield length < 0 ? null : { bytes: bind.subarray(at + 4, at + 4 + length), length, isBinary };
     at += 4 + Math.max(length, 0);
   }
@@ -20,7 +27,7 @@ export function* splitPgBind(
 /** The sizes in bytes of smallint, integer and bigint, by their OIDs. */
 const integerSizes: Readonly<Record<number, number>> = { 21: 2, 23: 4, 20: 8 };
 
-/** The first values of a Bind, as literals for people to read. `types`: see `PgSql.parameterTypes`. */
+/** The first values of a Bind. `types` has the OID of each parameter's type, if it is known. */
 export function readPgParameters(
   bind: Uint8Array,
   encoding: string,

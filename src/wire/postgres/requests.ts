@@ -1,3 +1,10 @@
+/**
+ * The queue of the requests to which a PostgreSQL server has not replied yet. Replies carry no id: each belongs to the
+ * oldest open request. So the queue must also know which requests get no reply. If a client sends Parse, Bind, Execute and
+ * Sync, and the Parse fails, the server skips to the Sync; `failFirst` then removes the other three.
+ *
+ * The types of requests are P Parse, B Bind, D Describe, E Execute, C Close, S Sync, Q Query and F FunctionCall.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { PgSql } from './statements.ts';
 
@@ -11,7 +18,7 @@ import type { PgSql } from './statements.ts';
  */
 export type PgView = 'whole' | 'part' | 'uncommitted' | 'commit' | 'hidden';
 
-/** A message to the server, and what is known of its answer. */
+/** A message to the server, and what is known of its reply. */
 export class PgRequest {
   readonly type: string;
   readonly view: PgView;
@@ -21,14 +28,15 @@ export class PgRequest {
   bind: Uint8Array | null = null;
   /** For the Describe of a prepared statement: its text. */
   described: PgSql | null = null;
-  /** The number of characters that the client's text has before this part. */
+  /** If this is a part of the client's query: the number of characters before it, for the positions in errors. */
   shift = 0;
   /** Answered, or skipped. */
   isDone = false;
   /** Its ErrorResponse, or the one because of which the server has skipped it. */
   error: Uint8Array | null = null;
-  /** Only for a hidden request. */
+  /** The rows of the result, only for a hidden request. */
   readonly rows: (string | null)[][] = [];
+  /** Takes back its change to the session's prepared statements or portals, if the server refuses or skips it. */
   undo: (() => void) | null = null;
 
   constructor(type: string, view: PgView) {
@@ -36,12 +44,12 @@ export class PgRequest {
     this.view = view;
   }
 
-  /** Its answer ends with ReadyForQuery. */
+  /** Its reply ends with ReadyForQuery. */
   get endsReady(): boolean {
     return this.type === 'S' || this.type === 'Q' || this.type === 'F';
   }
 
-  /** CopyDone or CopyFail. They have no answer of their own. */
+  /** CopyDone or CopyFail. They have no reply of their own. */
   get endsCopy(): boolean {
     return this.type === 'c' || this.type === 'f';
   }
@@ -53,7 +61,6 @@ interface Entry {
   next: Entry | null;
 }
 
-/** The requests that the server has not answered yet. */
 export class PgRequests {
   count = 0;
   /** An estimate of their memory. */
@@ -73,13 +80,16 @@ export class PgRequests {
 
   add(request: PgRequest): void {
     if (request.type === 'S') this.skipsAfter = null;
+    // During a COPY the server ignores Sync. The end of a COPY is queued only while the COPY may be yet to begin.
     const isIgnored = request.endsCopy
       ? this.isCopying || this.#first === null
       : this.isCopying && request.type === 'S';
     if (request.endsCopy) this.isCopying = false;
     if (isIgnored || this.skipsAfter !== null) return refuse(request, this.skipsAfter);
-    const own = request.type === 'E' ? null : (request.bind ?? request.sql?.message);
-    const entry = { request, bytes: 256 + (own?.length ?? 0), next: null };
+
+    // An Execute only shares the messages of its portal, which are counted there.
+    const retained = request.type === 'E' ? null : (request.bind ?? request.sql?.message);
+    const entry = { request, bytes: 256 + (retained?.length ?? 0), next: null };
     if (this.#first === null) this.#first = entry;
     else this.#last!.next = entry;
     this.#last = entry;
@@ -99,6 +109,8 @@ export class PgRequests {
     if (first === undefined) return;
     first.error = error;
     if (first.endsReady) return;
+
+    // In the extended protocol, the server skips to the next Sync. The changes are undone in reverse order.
     const skipped: PgRequest[] = [];
     while (this.first !== undefined && this.first.type !== 'S') skipped.push(this.#remove(null));
     for (const request of skipped.toReversed()) refuse(request, error);
@@ -113,6 +125,7 @@ export class PgRequests {
     else this.isCopying = true;
   }
 
+  /** Removes the entry after `before`, or the first one. */
   #remove(before: Entry | null): PgRequest {
     const { request, bytes, next } = (before === null ? this.#first : before.next)!;
     if (before === null) this.#first = next;

@@ -1,3 +1,12 @@
+/**
+ * Tracks the state that a PostgreSQL server has for one session, from the messages of both sides: open requests, prepared
+ * statements, portals, settings and the current transaction. It changes no message.
+ *
+ * For example, the reply with the tag `BEGIN` sets `status` to T. The tag `INSERT 0 1` adds the statement of its request to
+ * `transaction`, which can later describe the commit. The tag `COMMIT` ends that transaction.
+ *
+ * The types of requests are P Parse, B Bind, D Describe, E Execute, C Close, S Sync, Q Query and F FunctionCall.
+ */
 import { beginsWith } from '../../statements/effects.ts';
 import type { ConversationHost } from '../conversation.ts';
 import { decodePgText, pgHeaderBytes, readPgName, slicePgText } from './messages.ts';
@@ -6,23 +15,22 @@ import { PgRequest, PgRequests, type PgView } from './requests.ts';
 import { PgSql, type PgLexing, type PgStatement } from './statements.ts';
 import { PgTransaction } from './transaction.ts';
 
-/** For each reply that can end an answer, the types of the requests that it fits. */
+/** For each message of the server that completes a request or a statement, the types of the requests that it fits. */
 const endings: Readonly<Record<string, string>> = {
-  '1': 'P',
-  '2': 'B',
-  '3': 'C',
-  n: 'D',
-  T: 'DQ',
-  C: 'EQ',
-  I: 'EQ',
-  s: 'E',
-  V: 'F',
-  G: 'EQ',
-  Z: 'SQF',
+  '1': 'P', // ParseComplete
+  '2': 'B', // BindComplete
+  '3': 'C', // CloseComplete
+  n: 'D', // NoData
+  T: 'DQ', // RowDescription
+  C: 'EQ', // CommandComplete
+  I: 'EQ', // EmptyQueryResponse
+  s: 'E', // PortalSuspended
+  V: 'F', // FunctionCallResponse
+  G: 'EQ', // CopyInResponse
+  Z: 'SQF', // ReadyForQuery
 };
 const maxReported = 100;
 
-/** Follows the state of a session at the server from the messages of both sides. It changes none of them. */
 export class PgSessionState {
   /** The parameters of the startup packet. */
   readonly startup: ReadonlyMap<string, string>;
@@ -31,12 +39,12 @@ export class PgSessionState {
   readonly requests = new PgRequests();
   readonly statements = new PgNames();
   readonly portals = new PgNames();
-  /** As in ReadyForQuery, but after the last answer: idle, in a transaction block, or in a failed one. */
+  /** As in ReadyForQuery, but after the latest reply: idle, in a transaction block, or in a failed one. */
   status: 'I' | 'T' | 'E' = 'I';
   lexing: PgLexing = { encoding: 'UTF8', hasEscapes: false };
   /** Null until a statement has run in it. */
   transaction: PgTransaction | null = null;
-  /** The text with which the client has last chosen its `search_path`. Only the probe of reads follows it. */
+  /** The text with which the client has last chosen its `search_path`. Only the check for stale reads updates it. */
   searchPath: string;
   readonly #host: Pick<ConversationHost, 'trace'>;
 
@@ -65,6 +73,7 @@ export class PgSessionState {
   /** `sql` is the text of a Query, if the caller has read it already. */
   noteRequest(type: string, message: Uint8Array, view: PgView, sql?: PgSql): PgRequest {
     const request = new PgRequest(type, view);
+    // These two views mark the proxy's own requests, which are no part of the client's state.
     if (view !== 'hidden' && view !== 'commit') {
       if (type === 'Q') request.sql = sql ?? new PgSql(message, pgHeaderBytes, this.lexing);
       else if (type !== 'S') this.#followNames(request, message);
@@ -76,6 +85,7 @@ export class PgSessionState {
 
   /** False if the reply fits no request. */
   noteReply(type: string, message: Uint8Array): boolean {
+    // ParameterStatus, ParameterDescription and ErrorResponse.
     if (type === 'S') this.#noteSetting(message);
     else if (type === 't') this.requests.first?.described?.noteParameterTypes(message);
     else if (type === 'E') {
@@ -83,24 +93,25 @@ export class PgSessionState {
       if (this.status === 'I') this.transaction = null;
       else this.status = 'E';
     }
+
     const fitting = endings[type];
+    // CopyBothResponse (W) begins replication, which the proxy cannot follow.
     if (fitting === undefined) return type !== 'W';
     const request = this.requests.first;
-    // A COPY that fails before it reads anything does not ignore the Sync behind it.
     if (type === 'Z') this.#noteReady(readPgName(message));
+    // A ReadyForQuery can come unexpected: a COPY that fails before it reads anything does not ignore the Sync behind it.
     if (request === undefined) return type === 'Z';
     if (!fitting.includes(request.type)) return false;
-    if (
-      (type === 'C' || type === 's' || type === 'V') &&
-      request.view !== 'hidden' &&
-      request.view !== 'commit'
-    )
-      this.#noteRun(request, type === 'C' ? readPgName(message) : '');
+
+    const endsStatement = type === 'C' || type === 's' || type === 'V';
+    const isClientRequest = request.view !== 'hidden' && request.view !== 'commit';
+    if (endsStatement && isClientRequest) this.#noteRun(request, type === 'C' ? readPgName(message) : '');
     if (type === 'G') this.requests.beginCopy();
     else if (type === 'Z' || !request.endsReady) this.requests.finishFirst();
     return true;
   }
 
+  /** Reports the statements of a request to the *trace*: the list of all statements that `sweep` records. */
   #traceRequest({ type, sql, index }: PgRequest): void {
     const { trace } = this.#host;
     if (trace === undefined || sql === null) return;
@@ -111,11 +122,12 @@ export class PgSessionState {
     }
   }
 
-  /** A trace also has the transactions that no trap counts. */
+  /** A trace also lists the transactions that no trap counts: changes of the schema, and writes that were rolled back. */
   #endTransaction(outcome: 'commit' | 'rollback'): void {
     const { transaction, database } = this;
     this.transaction = null;
     if (transaction === null || transaction.isCounted || this.#host.trace === undefined) return;
+
     const commit = { ...transaction.describe([]), tables: [], database };
     const main = commit.writes?.find((write) =>
       outcome === 'commit' ? write.kind === 'schema' || beginsWith(write, 'drop') : write.kind !== 'call',
@@ -127,6 +139,7 @@ export class PgSessionState {
       });
   }
 
+  /** Updates the prepared statements and portals. In Describe and Close, the name begins with S for a statement, or P. */
   #followNames(request: PgRequest, message: Uint8Array): void {
     const name = readPgName(message);
     if (request.type === 'P') {
@@ -168,13 +181,15 @@ export class PgSessionState {
     };
   }
 
+  /** A statement of the client has run. `tag` is its command tag, such as `INSERT 0 1`. */
   #noteRun(request: PgRequest, tag: string): void {
     const { sql, index, bind } = request;
     if (request.type === 'Q') request.index += 1;
     if (tag === 'BEGIN' || tag === 'START TRANSACTION') this.status = 'T';
     else if (tag === 'COMMIT' || tag === 'ROLLBACK' || tag === 'PREPARE TRANSACTION') {
       const statement = sql?.statements[index];
-      // The end of a long text is unknown, and a needless question is better than a missed commit.
+      // ROLLBACK TO has the tag ROLLBACK too. If the text was not kept, assume that one: a needless query is better than a
+      // missed commit.
       const goesOn = statement === undefined ? tag === 'ROLLBACK' : statement.kind === 'savepoint';
       this.status = goesOn || statement?.chains ? 'T' : 'I';
       if (!goesOn) this.#endTransaction(tag === 'ROLLBACK' ? 'rollback' : 'commit');

@@ -6,11 +6,12 @@ import { decodePgText, readPgInt } from './messages.ts';
  */
 export const ownPgApplicationName = 'replab\0application_name\0replab';
 
+/** `encryption`: a request for TLS or GSS, which another packet follows. `other`: the proxy passes the connection unread. */
 export type PgStartup =
   | { readonly kind: 'incomplete' }
   | { readonly kind: 'encryption'; readonly size: number }
   | { readonly kind: 'session'; readonly size: number; readonly parameters: ReadonlyMap<string, string> }
-  /** `reason` is that of `ConversationHost.stepAside`. */
+  /** `reason` is a clause for users. It is null for a cancel request, replication, and replab's own connections. */
   | { readonly kind: 'other'; readonly reason: string | null };
 
 export const notPgProtocol = 'a client does not follow the protocol of PostgreSQL';

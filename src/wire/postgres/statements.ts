@@ -1,3 +1,7 @@
+/**
+ * Splits the SQL of a PostgreSQL message into statements, and classifies each by its first words: `begin; insert …; commit`
+ * has the kinds `begin`, `data` and `commit`. The proxy needs the kinds to see where a transaction can commit.
+ */
 import { findPgGrammar } from '../../lib/sql/postgres.ts';
 import { listWords, scanStatement } from '../../lib/sql/split.ts';
 import type { TracedStatement } from '../../model/commit.ts';
@@ -27,6 +31,7 @@ const kinds = [
 /** The settings of a session that decide how the server reads a text. */
 export interface PgLexing {
   readonly encoding: string;
+  /** `standard_conforming_strings` is off, so a backslash escapes in every string. */
   readonly hasEscapes: boolean;
 }
 
@@ -35,7 +40,7 @@ const maxWordedBytes = 16_384;
 
 export class PgStatement {
   readonly kind: PgStatementKind;
-  /** Its first five tokens: see `listWords`. */
+  /** Its first five tokens without comments, in lower case unless quoted. */
   readonly words: readonly string[];
   /** Without the semicolon. */
   readonly bytes: Uint8Array;
@@ -49,6 +54,7 @@ export class PgStatement {
 
   constructor(words: readonly string[], bytes: Uint8Array, from: number, lexing: PgLexing) {
     const head = `${words.join(' ')} `;
+    // A DO block that cannot commit behaves like any other statement on data.
     const isPlainBlock = words[0] === 'do' && !/commit|rollback|\bcall\b/i.test(readLatin1(bytes));
     this.kind = isPlainBlock ? 'data' : (kinds.find(([, start]) => start.test(head))?.[0] ?? 'other');
     this.words = words;
@@ -57,11 +63,12 @@ export class PgStatement {
     this.#lexing = lexing;
   }
 
-  /** For a statement that ends a transaction: it begins the next one. */
+  /** For COMMIT or ROLLBACK: it has AND CHAIN, and so begins the next transaction. */
   get chains(): boolean {
     return this.words.join(' ').endsWith(' and chain');
   }
 
+  /** Its text for users, and its pattern without values. */
   get wording(): Wording {
     return (this.#wording ??= wordPgStatement(
       decodePgText(this.bytes.subarray(0, maxWordedBytes), this.#lexing.encoding),
@@ -70,6 +77,7 @@ export class PgStatement {
     ));
   }
 
+  /** What it does to which tables, for the trace that `sweep` records. */
   get traced(): TracedStatement {
     return (this.#traced ??= traceSql(
       decodePgText(this.bytes.subarray(0, maxTracedBytes), this.#lexing.encoding),

@@ -1,10 +1,14 @@
+/**
+ * Parses the result of a PostgreSQL read into columns and rows, so that the check for stale reads can compare a replica's
+ * result with the leader's. It uses RowDescription (type T), DataRow (D) and CopyData (d), and skips all other messages.
+ */
 import { readLatin1, writeLatin1 } from '../../latin1.ts';
 import { defineColumn, showText, type AnswerColumn } from '../../reads/compare-answers.ts';
 import { decodePgText, pgHeaderBytes, readPgDataRow, readPgInt, slicePgText } from '../messages.ts';
 
 export interface PgRawAnswer {
   readonly columns: readonly AnswerColumn[];
-  /** With one character for each byte, because values may be binary. */
+  /** Each value has one character for each byte, because it may be binary. */
   readonly rows: readonly (readonly (string | null)[])[];
 }
 
@@ -30,14 +34,16 @@ function readColumns(message: Uint8Array): readonly AnswerColumn[] {
     const bytes = slicePgText(message, at);
     const name = decodePgText(bytes);
     at += bytes.length + 1;
-    const show = message[at + 17] === 0 ? showPgText : showByBinaryType[readPgInt(message, at + 6)];
-    columns.push(defineColumn(name, readPgInt(message, at) !== 0, show));
+    const tableOid = readPgInt(message, at);
+    const typeOid = readPgInt(message, at + 6);
+    const isText = message[at + 17] === 0;
+    columns.push(defineColumn(name, tableOid !== 0, isText ? showPgText : showByBinaryType[typeOid]));
     at += 18;
   }
   return columns;
 }
 
-/** `bigint`, `smallint`, `integer`, `text` and `varchar`. */
+/** By OID: `bigint`, `smallint`, `integer`, `text` and `varchar`. Other binary values are not shown. */
 const showByBinaryType: Readonly<Record<number, AnswerColumn['show']>> = {
   20: showInteger,
   21: showInteger,
@@ -55,17 +61,27 @@ function showPgText(value: string): string {
   return showText(decodePgText(writeLatin1(value.slice(0, 400))));
 }
 
-/** Gets the replies in pieces, and makes a digest of the rows of each answer. Their order does not count. */
+/**
+ * Hashes the rows of each result while they stream by, so that the check can tell whether a retry got other rows. The
+ * digest is the sum of the hashes of the rows, so their order does not count.
+ */
 export class PgRowDigest {
-  /** The digest of the last answer that has ended. */
+  /** The digest of the last result that has ended. */
   last = 0;
   #sum = 0;
   #row = 0;
 
+  /** `bytes` are a piece of a message of this type. `isEnd`: they complete it. */
   add(type: string, bytes: Uint8Array, isEnd: boolean): void {
     if (type === 'D' || type === 'd') {
       for (const byte of bytes) this.#row = Math.imul(this.#row ^ (this.#row >>> 15) ^ byte, 0x9e_37_79_b1);
-      if (isEnd) [this.#sum, this.#row] = [(this.#sum + this.#row) >>> 0, 0];
-    } else if (isEnd && 'CsE'.includes(type)) [this.last, this.#sum] = [this.#sum, 0];
+      if (!isEnd) return;
+      this.#sum = (this.#sum + this.#row) >>> 0;
+      this.#row = 0;
+    } else if (isEnd && 'CsE'.includes(type)) {
+      // CommandComplete, PortalSuspended and ErrorResponse end a result.
+      this.last = this.#sum;
+      this.#sum = 0;
+    }
   }
 }

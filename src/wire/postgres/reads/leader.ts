@@ -1,3 +1,10 @@
+/**
+ * Watches a PostgreSQL session at the leader for the check for stale reads, which needs two things from it:
+ *
+ * - Each read, because it may be the program's retry of a read that was stale at a replica.
+ * - The writes of its open transaction. After `begin; insert into orders …`, no replica can see the new row, so a read of
+ *   `orders` there gets a warning. To learn the tables, the proxy injects a query after each new kind of write.
+ */
 import type { Commit } from '../../../model/commit.ts';
 import type { OpenTransaction } from '../../reads/read.ts';
 import type { PgExchange, PgSteps } from '../exchange.ts';
@@ -9,14 +16,14 @@ import { identifyPgRead } from './naming.ts';
 
 const maxPatterns = 1000;
 
-/** Tells the check for stale reads what a session at the leader reads, and what its open transaction has written. */
 export class PgLeaderProbe implements OpenTransaction {
   readonly #exchange: PgExchange;
-  #asked: { readonly transaction: PgTransaction | null; readonly commit: Commit } | null = null;
-  /** The patterns of the transaction's writes. Their repeats need no new question. */
-  readonly #known = new Set<string>();
-  #owesQuestion = false;
-  /** Both are values of `ReadWatch.countFindings`. */
+  /** The writes that the server last reported, and their transaction. */
+  #lastAsked: { readonly transaction: PgTransaction | null; readonly commit: Commit } | null = null;
+  /** The patterns of the transaction's writes. Their repeats need no new query. */
+  readonly #knownPatterns = new Set<string>();
+  #mustAsk = false;
+  /** When the session last sent a request, and last wrote. The check's count of findings serves as the clock. */
   #sentAt = 0;
   #wroteAt = 0;
 
@@ -26,17 +33,17 @@ export class PgLeaderProbe implements OpenTransaction {
 
   get written(): Commit | null {
     const { isOver, session } = this.#exchange;
-    return !isOver && session.status === 'T' && this.#asked?.transaction === session.transaction
-      ? this.#asked.commit
+    return !isOver && session.status === 'T' && this.#lastAsked?.transaction === session.transaction
+      ? this.#lastAsked.commit
       : null;
   }
 
-  /** Whether the statement may change the tables that the transaction has written. */
-  isNews(statement: PgStatement): boolean {
+  /** Whether the statement may change the set of written tables: a new kind of write, or ROLLBACK TO. */
+  mayChangeWrites(statement: PgStatement): boolean {
     const { kind, words, wording } = statement;
     return kind === 'savepoint'
       ? words[0] === 'rollback'
-      : isWrite(statement) && (this.written === null || !this.#known.has(wording.pattern));
+      : isWrite(statement) && (this.written === null || !this.#knownPatterns.has(wording.pattern));
   }
 
   /** All requests of a pipeline count as sent with its first. */
@@ -45,33 +52,34 @@ export class PgLeaderProbe implements OpenTransaction {
     if (session.requests.first === undefined) this.#sentAt = host.reads?.countFindings() ?? 0;
   }
 
-  /** The server has run the statement. `rows` is the digest of its answer; null if it is no read. */
+  /** The server has run the statement. `rows` is the digest of its result; null if it is no read. */
   noteRun(statement: PgStatement, request: PgRequest, rows: number | null): void {
     const { host, session } = this.#exchange;
-    if (session.transaction === null) this.#owesQuestion = false;
+    if (session.transaction === null) this.#mustAsk = false;
     if (rows !== null)
       host.reads?.noteLeaderRead({
         identify: () => identifyPgRead(statement, request, session),
         rows,
         sentAt: this.#sentAt,
         wroteAt: this.#wroteAt,
-        written: this.#owesQuestion ? 'unknown' : this.written,
+        written: this.#mustAsk ? 'unknown' : this.written,
       });
+
     if (isWrite(statement)) this.#wroteAt = host.reads?.countFindings() ?? 0;
-    if (!this.isNews(statement)) return;
-    this.#owesQuestion = true;
-    if (this.written === null || statement.kind === 'savepoint' || this.#known.size >= maxPatterns)
-      this.#known.clear();
-    this.#known.add(statement.wording.pattern);
+    if (!this.mayChangeWrites(statement)) return;
+    this.#mustAsk = true;
+    if (this.written === null || statement.kind === 'savepoint' || this.#knownPatterns.size >= maxPatterns)
+      this.#knownPatterns.clear();
+    this.#knownPatterns.add(statement.wording.pattern);
   }
 
-  /** Call this before the client hears that its request is done. True: the server needs a Sync. */
+  /** Asks for the written tables if they may have changed. Call it before the client's reply. True: the server needs a Sync. */
   *askForWrites(): PgSteps<boolean> {
     const { host, session } = this.#exchange;
-    if (!this.#owesQuestion || session.status !== 'T' || host.reads === undefined) return false;
-    this.#owesQuestion = false;
+    if (!this.#mustAsk || session.status !== 'T' || host.reads === undefined) return false;
+    this.#mustAsk = false;
     const commit = yield* askForPgCommit(this.#exchange);
-    this.#asked =
+    this.#lastAsked =
       commit === null || commit === 'failed' ? null : { transaction: session.transaction, commit };
     host.reads?.noteTransaction(this);
     return true;

@@ -1,3 +1,12 @@
+/**
+ * Describes each read at a PostgreSQL standby to the check for stale reads, with the help of *questions*: queries that the
+ * proxy injects into the client's session. While the check is off, it sends nothing. For `select * from orders`:
+ *
+ * 1. `#open` asks which transactions the standby lacks, and for the session's settings.
+ * 2. `#follow` sends the read, and keeps a copy of its result.
+ * 3. If the standby lacked a commit of the program, `#askAboutTables` asks which tables the read has locked: `orders`.
+ * 4. The check judges the read. The end of the result, or the error, waits for that verdict.
+ */
 import type { Commit } from '../../../model/commit.ts';
 import { readLatin1 } from '../../latin1.ts';
 import { namesTableOf } from '../../reads/naming.ts';
@@ -5,6 +14,7 @@ import {
   answerTooLong,
   maxAnswerBytes,
   type ReadMoment,
+  type ReadName,
   type ReadWatch,
   type ReplicaRead,
 } from '../../reads/read.ts';
@@ -52,6 +62,17 @@ interface OpenRead {
   hasRun: boolean;
 }
 
+/** `ask`: inside the client's pipeline of the extended protocol. `run`: with a Sync of its own, next to a Query. */
+type AskMethod = 'ask' | 'run';
+
+/** What a read has used. */
+interface ReadInputs extends Pick<ReplicaRead, 'tables'>, Pick<PgStandbyFacts, 'settings'> {
+  /** Its text, and the definitions of its views and functions. */
+  readonly texts: readonly string[];
+  /** A clause, if it reads data that change without a commit of the program. */
+  readonly unfollowed: string | null;
+}
+
 const reading = /^(?:select|with|values|table|\(|execute|declare|fetch|call)$/;
 /** A table, column, function, type, schema, key or right that the replica may not have yet, or has in an older form. */
 const schemaErrors = /^(?:42(?:P01|P10|P18|501|70[234]|725|80[349]|846|883)|3F000)$/;
@@ -63,15 +84,15 @@ const setsSearchPath =
   /(?:^set (?:\w+ )?(?:search_path(?: ?=| to)|schema)|set_config\('search_path',)([^/]*)/i;
 const maxCursors = 1000;
 
-/** Looks at each read of a session at a standby while the check for stale reads is on. README.md has the rules. */
 export class PgReadProbe {
   readonly leader: PgLeaderProbe;
   readonly #exchange: PgExchange;
   readonly #rows = new PgRowDigest();
   readonly #portals = new WeakMap<PgNamed, OpenRead>();
-  /** Their DECLARE stands for each FETCH. */
+  /** The cursors whose DECLARE was judged as a read. It stands for each of their FETCHes. */
   readonly #cursors = new Set<string>();
   #last: OpenRead | null = null;
+  /** The server is no standby, or has refused a question. */
   #isOff = false;
   /** The replies to the request that the probe has sent. */
   #answer: ByteBuffer | null = null;
@@ -98,7 +119,7 @@ export class PgReadProbe {
     return host.reads !== undefined && !this.#isOff && session.reported.get('in_hot_standby') !== 'off';
   }
 
-  /** Call this before each message of the client. True: give it to `passParseOrBind`. */
+  /** Call this before each message of the client. True: it is a Parse or Bind, and must go to `passParseOrBind`. */
   takes(type: string): boolean {
     if (this.#exchange.host.reads === undefined) return false;
     this.leader.noteMessage();
@@ -106,7 +127,10 @@ export class PgReadProbe {
     return this.isOn && (type === 'P' || type === 'B');
   }
 
-  /** Whether the statement is a read that works the same between hidden questions. Neighbours in a Query form a block. */
+  /**
+   * Whether the statement is a read that works the same between questions. The probe asks only next to a read, which takes
+   * a snapshot anyway, so SET TRANSACTION still works. `hasNeighbours`: its Query has more statements, which form a block.
+   */
   watches(statement: PgStatement | undefined, hasNeighbours = false): statement is PgStatement {
     if (statement === undefined || !this.#isRead(statement)) return false;
     const isInBlock = hasNeighbours || this.#exchange.session.status !== 'I';
@@ -124,16 +148,18 @@ export class PgReadProbe {
     return this.#failed ?? request;
   }
 
-  /** A read can fail at its Parse, and takes its snapshot at its Bind. */
+  /** A read can fail at its Parse, and takes its snapshot at its Bind. So the probe asks before both. */
   *passParseOrBind(message: Uint8Array): PgSteps {
     const exchange = this.#exchange;
     const { session } = exchange;
-    const second = message.indexOf(0, pgHeaderBytes) + 1;
+    // The second string of a Parse is its SQL, and that of a Bind is the name of its statement.
+    const secondString = message.indexOf(0, pgHeaderBytes) + 1;
     const named =
       message[0] === 'P'.charCodeAt(0)
-        ? { sql: new PgSql(message, second, session.lexing), index: 0 }
-        : session.statements.get(readPgName(message, second));
+        ? { sql: new PgSql(message, secondString, session.lexing), index: 0 }
+        : session.statements.get(readPgName(message, secondString));
     const statement = named?.sql?.statements[named.index];
+
     const canAsk = yield* exchange.drain();
     const read = canAsk && this.watches(statement) ? yield* this.#open(statement, 'ask') : null;
     if (read === null) exchange.send(message);
@@ -144,11 +170,12 @@ export class PgReadProbe {
   *passExecute(portal: PgNamed | undefined, message: Uint8Array): PgSteps<boolean> {
     const read = portal && this.#portals.get(portal);
     if (read === undefined || !(yield* this.#exchange.drain())) return false;
-    yield* this.#follow(read, () => this.#exchange.send(message), message.slice(-4));
+    const rowLimit = message.slice(-4);
+    yield* this.#follow(read, () => this.#exchange.send(message), rowLimit);
     return true;
   }
 
-  /** Gets the replies to the client's requests. */
+  /** Gets the replies to the client's requests. The types D and d are rows; C and s end a statement. */
   #noteReply(request: PgRequest, type: string, bytes: Uint8Array, isEnd: boolean): void {
     this.#rows.add(type, bytes, isEnd);
     if (this.#answer !== null) {
@@ -156,20 +183,23 @@ export class PgReadProbe {
       if (this.#answer.length <= maxAnswerBytes) this.#answer.add(bytes);
       return;
     }
+
     if (!isEnd || (type !== 'C' && type !== 's')) return;
     const statement = request.sql?.statements[request.index];
     const path = setsSearchPath.exec(statement?.wording.text ?? '')?.[1];
     if (path !== undefined) this.#exchange.session.searchPath = path.replaceAll(/['" ]/g, '');
+
     if (!this.isAtLeader) this.#noteUnasked(statement, request);
     else if (statement !== undefined)
       this.leader.noteRun(statement, request, this.#isRead(statement) ? this.#rows.last : null);
   }
 
-  /** A read that has passed without questions must not count as right. */
+  /** A read that has passed without questions must not count as right. It is reported with an unknown moment. */
   #noteUnasked(statement: PgStatement | undefined, request: PgRequest): void {
     const { host, session } = this.#exchange;
     if (!this.isOn) return;
     if (statement === undefined) return host.noteUnread('a client reads a cursor that has no statement');
+    // The protocol can execute (E) a statement that SQL's PREPARE has created in a Query.
     const isPrepared = statement.words[0] === 'prepare' && request.sql!.message[0] === 'Q'.charCodeAt(0);
     if (!this.#isRead(statement) && !(isPrepared && request.type === 'E')) return;
     const name = namePgRead(statement, request, session);
@@ -191,43 +221,49 @@ export class PgReadProbe {
     return reading.test(words[0]!);
   }
 
-  /** This asks before the read, because the standby may replay a commit while the read runs. */
-  *#open(statement: PgStatement, way: 'ask' | 'run'): PgSteps<OpenRead | null> {
+  /** This asks before the read, because a later question could see a commit that the read did not. Null: it cannot be judged. */
+  *#open(statement: PgStatement, method: AskMethod): PgSteps<OpenRead | null> {
     const { host, session } = this.#exchange;
     const watch = host.reads;
     if (watch === undefined || session.status === 'E') return null;
+
     const acknowledged = watch.countAcknowledged();
     const uncommitted = watch.listUncommitted(session.database);
-    const rows = yield* this.#ask(pgStandbyQuestion, way);
+    const rows = yield* this.#ask(pgStandbyQuestion, method);
     const facts = rows && readPgStandbyFacts(rows);
     this.#isOff ||= rows !== null && facts === null;
     if (facts === null) return null;
-    // A later commit would be invisible to this transaction at the leader too.
+
+    // In a repeatable read transaction, the first read's moment counts: a later commit would be invisible at the leader too.
     const isShared =
       facts.sharedSnapshot !== null && facts.sharedSnapshot === this.#last?.facts.sharedSnapshot;
     const moment = isShared
       ? this.#last!.moment
       : { acknowledged, database: session.database, replay: facts.replay };
+
     if (this.#cursors.size >= maxCursors) this.#cursors.clear();
     if (statement.words[0] === 'declare') this.#cursors.add((statement.words[1] ?? '').toLowerCase());
     const sharesLocks = session.transaction !== null;
     return (this.#last = { watch, statement, facts, moment, uncommitted, sharesLocks, hasRun: false });
   }
 
-  /** Sends a request of the read, and holds the end of its answer until the verdict. */
+  /** Sends a request of the read. Its end waits for the verdict, or the client's next write could change the leader's rows. */
   *#follow(read: OpenRead, send: () => PgRequest, limit?: Uint8Array): PgSteps<PgRequest> {
     const exchange = this.#exchange;
     const answer = (this.#answer = new ByteBuffer());
     exchange.replies.hold('outcome');
     const request = send();
+
     const progress = (this.#progress = { hasRows: false });
     const name = namePgRead(read.statement, request, exchange.session);
     const tables = readsNoPgTable(read.statement, name) ? [] : null;
     const end = read.watch.begin({ name, moment: read.moment, tables, hasRows: () => progress.hasRows });
     yield* exchange.finish(request);
     this.#answer = null;
+
     const described = yield* this.#describe(read, request, answer.take(), limit);
     if (described !== null || !progress.hasRows) end();
+
     let isJudged = false;
     const resume = (): void => {
       isJudged = true;
@@ -245,90 +281,105 @@ export class PgReadProbe {
     answer: Uint8Array,
     limit: Uint8Array | undefined,
   ): PgSteps<ReplicaRead | null> {
-    const { watch, statement, facts, moment, hasRun } = read;
+    const { watch, statement, moment, hasRun } = read;
     const { session } = this.#exchange;
     const errorCode = request.error && readPgField(request.error, 'C');
-    const isLate = watch.isLate(moment) || read.uncommitted.length > 0;
-    const counts =
+    const isLagging = watch.isLate(moment) || read.uncommitted.length > 0;
+    // Only a Query or an Execute has a result. An error counts if lag can have caused it.
+    const needsVerdict =
       errorCode === null
         ? 'QE'.includes(request.type)
         : schemaErrors.test(errorCode) ||
           readPgField(request.error!, 'R') === unrefreshedRoutine ||
-          (isLate && dataErrors.test(errorCode));
-    if (!counts) return null;
+          (isLagging && dataErrors.test(errorCode));
+    if (!needsVerdict) return null;
     read.hasRun = true;
+
     const name = namePgRead(statement, request, session);
-    let tables: readonly string[] | null = readsNoPgTable(statement, name) ? [] : null;
-    let { settings } = facts;
-    let texts = [name.text];
     const hasLocks = errorCode === null && (request.type === 'E' || session.status === 'T');
-    const way = request.type === 'Q' ? 'run' : 'ask';
-    const canAsk = tables === null && facts.seesLocks && hasLocks;
-    const relations = canAsk ? yield* this.#ask(pgUnfollowedQuestion, way) : [];
-    if (relations === null) return null;
-    let unfollowed: string | null = null;
-    if (canAsk && (isLate || relations.length > 0)) {
-      const sources = new PgSources(name.text);
-      const locked = yield* this.#ask(pgReadTablesQuestion, way);
-      const custom = locked && (yield* this.#askAboutSources(sources, way));
-      if (locked === null || custom === null) return null;
-      tables = sources.hidesTables ? null : namePgReadTables(locked);
-      unfollowed = describePgUnfollowed(relations, (relation) => sources.mayHide(relation));
-      texts = sources.texts;
-      settings = [...readPgCustomSettings(custom), ...settings];
-    }
-    if (texts.some((text) => /\bdblink\s*\(/i.test(text))) unfollowed = readsPgForeignData;
-    const obstacle = hasRun
-      ? usesPgCursor
-      : answer.length > maxAnswerBytes
-        ? answerTooLong
-        : findPgRepeatObstacle(statement);
-    // The leader would ask the same other server, so an equal answer proves nothing.
-    const messages =
-      unfollowed === readsPgForeignData ? unfollowed : (obstacle ?? buildPgRepeat(request, limit));
+    const method = request.type === 'Q' ? 'run' : 'ask';
+    const inputs = yield* this.#askAboutTables(read, name, { hasLocks, isLagging, method });
+    if (inputs === null) return null;
+    const { tables, texts, settings } = inputs;
+    const unfollowed = texts.some((text) => /\bdblink\s*\(/i.test(text))
+      ? readsPgForeignData
+      : inputs.unfollowed;
+
+    // These are the messages with which the leader repeats the read, or the reason why it cannot.
+    let messages: Uint8Array | string;
+    // The leader would ask the same other server, so an equal result proves nothing.
+    if (unfollowed === readsPgForeignData) messages = unfollowed;
+    else if (hasRun) messages = usesPgCursor;
+    else if (answer.length > maxAnswerBytes) messages = answerTooLong;
+    else messages = findPgRepeatObstacle(statement) ?? buildPgRepeat(request, limit);
+    const repeat: PgSuspectRead | string =
+      typeof messages === 'string'
+        ? messages
+        : { database: session.database, settings, text: name.text, request: messages, answer, errorCode };
+
     return {
       name,
       moment,
       tables,
       error: request.error && readPgField(request.error, 'M'),
-      repeat:
-        typeof messages === 'string'
-          ? messages
-          : ({
-              database: session.database,
-              settings,
-              text: name.text,
-              request: messages,
-              answer,
-              errorCode,
-            } as PgSuspectRead),
+      repeat,
       doubt: findPgDoubt(texts),
       ...(unfollowed !== null && { unfollowed }),
       rows: errorCode === null ? this.#rows.last : null,
+      // If the locks do not show exactly this read's tables, its texts must name a table of the open write.
       uncommitted: read.uncommitted.filter(
         (commit) => (tables !== null && !read.sharesLocks) || namesTableOf(commit, texts),
       ),
     };
   }
 
+  /** `hasLocks`: the read's transaction is still open, so its locks show its tables. Null: a question has failed. */
+  *#askAboutTables(
+    { statement, facts }: OpenRead,
+    name: ReadName,
+    { hasLocks, isLagging, method }: { hasLocks: boolean; isLagging: boolean; method: AskMethod },
+  ): PgSteps<ReadInputs | null> {
+    const fromText = { tables: null, settings: facts.settings, texts: [name.text], unfollowed: null };
+    if (readsNoPgTable(statement, name)) return { ...fromText, tables: [] };
+    if (!facts.seesLocks || !hasLocks) return fromText;
+
+    // Materialized views, foreign tables and sequences can be stale even if the standby has all commits of the program.
+    const relations = yield* this.#ask(pgUnfollowedQuestion, method);
+    if (relations === null) return null;
+    if (!isLagging && relations.length === 0) return fromText;
+
+    const sources = new PgSources(name.text);
+    const locked = yield* this.#ask(pgReadTablesQuestion, method);
+    if (locked === null) return null;
+    const customSettings = yield* this.#askAboutSources(sources, method);
+    if (customSettings === null) return null;
+    return {
+      tables: sources.hidesTables ? null : namePgReadTables(locked),
+      unfollowed: describePgUnfollowed(relations, (relation) => sources.mayHide(relation)),
+      texts: sources.texts,
+      settings: [...readPgCustomSettings(customSettings), ...facts.settings],
+    };
+  }
+
   /** Completes `sources`, and returns the custom settings that they use. */
-  *#askAboutSources(sources: PgSources, way: 'ask' | 'run'): PgSteps<PgRequest['rows'] | null> {
+  *#askAboutSources(sources: PgSources, method: AskMethod): PgSteps<PgRequest['rows'] | null> {
     for (const question of sources.listQuestions()) {
-      const rows = yield* this.#ask(question, way);
+      const rows = yield* this.#ask(question, method);
       if (rows === null) return null;
       sources.addAnswer(rows);
     }
     const question = askForPgCustomSettings(sources.texts);
-    return question === null ? [] : yield* this.#ask(question, way);
+    return question === null ? [] : yield* this.#ask(question, method);
   }
 
   /** Null: the question has failed, as when the client's cancel request hits it. The client then has the error. */
-  *#ask(sql: string, way: 'ask' | 'run'): PgSteps<PgRequest['rows'] | null> {
+  *#ask(sql: string, method: AskMethod): PgSteps<PgRequest['rows'] | null> {
     const exchange = this.#exchange;
-    const request = yield* exchange[way](sql);
+    const request = yield* exchange[method](sql);
     if (request.error === null) return request.rows;
     this.#failed = request;
     exchange.showError(request.error);
+    // A cancel request, a conflict with recovery and a lock timeout are transient. Any other error would come again.
     if (!/^(?:57014|40001|55P03)$/.test(readPgField(request.error, 'C') ?? '')) {
       this.#isOff = true;
       exchange.host.noteUnread('a replica refused a question about a read');

@@ -1,3 +1,9 @@
+/**
+ * The SQL that the proxy injects around a read at a PostgreSQL standby, for the check for stale reads, and the parsers of
+ * its results. Before the read, `pgStandbyQuestion` gets the transactions that the standby lacks and the session's
+ * settings. After it, the other *questions* find what the read has used: its tables, custom settings, and *unfollowed*
+ * relations. Those change without a commit of the program, as a materialized view does at a refresh.
+ */
 import type { SuspectRead } from '../../reads/read.ts';
 import type { ReplayPoint } from '../../reads/visibility.ts';
 import { decodePgText } from '../messages.ts';
@@ -10,22 +16,26 @@ export interface PgStandbyFacts {
   readonly replay: ReplayPoint;
   /** The same for all statements that share a snapshot; null if each takes its own. */
   readonly sharedSnapshot: string | null;
+  /** The session may read the locks and catalogs that the later questions need. */
   readonly seesLocks: boolean;
   readonly settings: SuspectRead['settings'];
 }
 
 /** Each name has its schema, because the client's `search_path` may put its own objects first. */
 export const op = (sign: string): string => `operator(pg_catalog.${sign})`;
-/** The client's encoding may lack the characters of a value. */
+/** Values travel as UTF-8 in hex, because the client's encoding may lack their characters. */
 export const inHex = (text: string): string =>
   `pg_catalog.encode(pg_catalog.convert_to(${text}, 'UTF8'), 'hex')`;
-const edge = (which: string): string =>
+const snapshotBound = (which: string): string =>
   `pg_catalog.pg_snapshot_${which}(pg_catalog.pg_current_snapshot())::pg_catalog.text::pg_catalog.int8`;
 
-/** The snapshot of a standby does not list the running transactions, so this asks for each. */
+/**
+ * Builds `PgStandbyFacts`. A standby's snapshot does not list the running transactions, so it tests each id from xmin to
+ * xmax. The settings are those that the leader needs to repeat the read in the same way.
+ */
 const factsAsJson = `pg_catalog.json_build_object(
-  'replay', pg_catalog.json_build_object('next', ${edge('xmax')}, 'open', array(
-    select id from pg_catalog.generate_series(${edge('xmin')}, ${edge('xmax')} ${op('-')} 1) id
+  'replay', pg_catalog.json_build_object('next', ${snapshotBound('xmax')}, 'open', array(
+    select id from pg_catalog.generate_series(${snapshotBound('xmin')}, ${snapshotBound('xmax')} ${op('-')} 1) id
     where pg_catalog.pg_xact_status(id::pg_catalog.text::pg_catalog.xid8) ${op('=')} 'in progress')),
   'sharedSnapshot', case when pg_catalog.current_setting('transaction_isolation') ${op('=')} 'repeatable read'
     then pg_catalog.concat(extract(epoch from pg_catalog.now()), ' ', pg_catalog.pg_current_snapshot()) end,
@@ -44,7 +54,7 @@ export function readPgStandbyFacts([row]: PgRows): PgStandbyFacts | null {
   return row === undefined ? null : (JSON.parse(decodeHex(row[0]!)) as PgStandbyFacts);
 }
 
-/** A read of a large object takes the lock of a write. Materialized views and sequences count as tables here. */
+/** The tables that the session has read, with materialized views and sequences. Reading a large object takes a write's lock. */
 export const pgReadTablesQuestion = askForPgTables(
   hasPgLock('AccessShareLock,RowExclusiveLock'),
   'r,p,f,m,S',
@@ -67,12 +77,12 @@ const unfollowed: Readonly<Record<string, string>> = {
   S: 'it reads a sequence, and a replica has other values of it',
 };
 
-/** See `ReplicaRead.unfollowed`. `mayHide`: the read may have used this relation without keeping its lock. */
+/** The reason for users, if the read has used such a relation. `mayHide`: it may have done so without keeping the lock. */
 export function describePgUnfollowed(rows: PgRows, mayHide: (name: string) => boolean): string | null {
-  const kinds = rows.flatMap(([kind, isLocked, name]) =>
-    isLocked === 't' || mayHide(decodeHex(name!)) ? kind : [],
-  );
-  return Object.entries(unfollowed).find(([kind]) => kinds.includes(kind))?.[1] ?? null;
+  const used = rows.filter(([, isLocked, name]) => isLocked === 't' || mayHide(decodeHex(name!)));
+  const usedKinds = used.map(([kind]) => kind);
+  for (const [kind, reason] of Object.entries(unfollowed)) if (usedKinds.includes(kind)) return reason;
+  return null;
 }
 
 /** Null if the list may be incomplete. */
@@ -80,7 +90,10 @@ export function namePgReadTables(rows: PgRows): readonly string[] | null {
   return rows.length < maxPgTables ? namePgTables(rows) : null;
 }
 
-/** The server lists no setting such as `app.tenant`, so the names come from `PgSources.texts`. Null if they have none. */
+/**
+ * The server lists no custom setting such as `app.tenant`, so their names come from the SQL of the read and of its views
+ * and functions. Null if that names none.
+ */
 export function askForPgCustomSettings(texts: readonly string[]): string | null {
   const calls = texts.join(' ').matchAll(/current_setting\s*\(\s*'(\w+\.[\w.]+)'/gi);
   const names = [...new Set(Array.from(calls, ([, name]) => name))].join();

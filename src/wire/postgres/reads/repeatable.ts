@@ -1,4 +1,10 @@
-/** Decides from its text whether the leader can repeat a read, and builds the messages for that. */
+/**
+ * The check for stale reads repeats a suspect read at the leader, and compares the rows. This file decides from the SQL
+ * text whether that is possible and meaningful, and builds the messages for it. For example, `fetch 10 from c` cannot be
+ * repeated in another session. `select pg_backend_pid()` can, but another result proves nothing.
+ *
+ * `texts` are always the read's own text and the definitions of its views and functions.
+ */
 import { countDatalessColumns } from '../../reads/dataless.ts';
 import type { ReadName, SuspectRead } from '../../reads/read.ts';
 import { ByteBuffer } from '../../buffers.ts';
@@ -25,9 +31,9 @@ const obstacles: Readonly<Record<string, string>> = {
   call: 'it calls a procedure',
 };
 
-const ofServer =
+const dependsOnServer =
   /\b(?:pg_is_in_recovery|pg_last_\w+|inet_(?:server|client)_port|pg_backend_pid|pg_postmaster_start_time|pg_stat_\w+)\b/i;
-const byChance = /\b(?:where|order\s+by|offset)\b[^]{0,2000}\brandom\s*\(|\btablesample\b/i;
+const choosesAtRandom = /\b(?:where|order\s+by|offset)\b[^]{0,2000}\brandom\s*\(|\btablesample\b/i;
 
 /** Such as `select pg_sleep(1)`. The locks cannot tell, because a transaction keeps those of its earlier statements. */
 export function readsNoPgTable(statement: PgStatement, { text }: ReadName): boolean {
@@ -42,17 +48,18 @@ export function findPgRepeatObstacle({ words }: PgStatement): string | null {
   return obstacles[words[0]!] ?? null;
 }
 
-/** See `ReplicaRead.doubt` and `PgSources.texts`. */
+/** Why other rows at the leader would not prove that the read was stale, or null. */
 export function findPgDoubt(texts: readonly string[]): string | null {
-  if (texts.some((text) => ofServer.test(text))) return 'its answer depends on the server that gives it';
-  return texts.some((text) => byChance.test(text)) ? 'it chooses rows at random' : null;
+  if (texts.some((text) => dependsOnServer.test(text)))
+    return 'its answer depends on the server that gives it';
+  return texts.some((text) => choosesAtRandom.test(text)) ? 'it chooses rows at random' : null;
 }
 
 export function asksForPgOrder(texts: readonly string[]): boolean {
-  return texts.some((text) => /\border\s+by\b/i.test(text) && !byChance.test(text));
+  return texts.some((text) => /\border\s+by\b/i.test(text) && !choosesAtRandom.test(text));
 }
 
-/** These have another value in each transaction. */
+/** Expressions that depend on no stored data, and have another value in each transaction. Their tokens are parted by spaces. */
 const dataless =
   /(?:pg_catalog \. )?(?:now|(?:clock|statement|transaction)_timestamp|random|gen_random_uuid) \( \)|current_timestamp|localtimestamp/;
 
@@ -61,20 +68,23 @@ export function countPgDatalessColumns(statement: string): number {
   return countDatalessColumns(tokens, dataless);
 }
 
-/** The leader gets only the custom settings that `askForPgCustomSettings` finds. */
+/** True for `current_setting(x)` without a literal name. The leader gets only the custom settings whose names are literals. */
 export function computesPgSettingName(texts: readonly string[]): boolean {
   return texts.some((text) => /\bcurrent_setting\s*\((?!\s*'[\w.]+'(?:::text)?\s*[,)])/i.test(text));
 }
 
 /**
- * The messages that repeat `request` without names, or a reason. Even a Query becomes a Parse, which takes only one
- * statement: so no text can end the read-only transaction around it. `limit` is the field of the client's Execute.
+ * The messages that repeat `request` with an unnamed statement and portal, or why that is impossible. Even a Query (Q) becomes
+ * a Parse, which takes only one statement: so no text can end the read-only transaction around it. `limit` is the row limit
+ * of the client's Execute.
  */
 export function buildPgRepeat(
   { type, sql, bind }: PgRequest,
   limit: Uint8Array | undefined,
 ): Uint8Array | string {
   if ([sql!.message, bind].some(isPgMessageCut)) return 'it is too long';
+
+  // Parse, Bind, Describe and Execute, as far as the client's request went. A number stands for so many zero bytes.
   const messages = new ByteBuffer();
   messages.add(
     type === 'Q'

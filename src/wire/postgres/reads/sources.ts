@@ -1,3 +1,11 @@
+/**
+ * Finds the definitions of the views and functions that a PostgreSQL read may use, at any depth. The check for stale reads
+ * needs them to find the read's custom settings, and to decide whether the leader can safely repeat it.
+ *
+ * For `select * from report`, the first query to the catalog finds the view `report`, and the next one the function `total`
+ * that the view calls. The catalog has no dependencies for the body of a function, so every word of a text is looked up as
+ * a name, in all schemas. That may find too much.
+ */
 import { isPgSpace, splitPgTokens } from '../tokens.ts';
 import { decodeHex, inHex, op, type PgRows } from './questions.ts';
 
@@ -7,10 +15,6 @@ const harmless =
 const nameOrOperator = /[A-Za-z_\x80-\uFFFF][\w$\x80-\uFFFF]*|[-+*/<>=~!@#%^&|`?]+/g;
 const quotedName = /"((?:[^"]|""){1,63})(?="(?!"))/g;
 
-/**
- * Finds the definitions of the views and functions that a read may use, at any depth. The catalog has no dependencies for the
- * body of a function, so this goes by names, in all schemas. It may find too much.
- */
 export class PgSources {
   /** The statement, and then the definitions. */
   readonly texts: string[] = [];
@@ -19,13 +23,14 @@ export class PgSources {
   /** An exception handler releases the locks of its block, so the locks may not show all tables. */
   hidesTables = false;
   readonly #names = new Set<string>();
+  /** How many of `#names` have been looked up. */
   #asked = 0;
 
   constructor(statement: string) {
     this.#addText(statement);
   }
 
-  /** Give the answer of each question to `addAnswer` before you take the next. */
+  /** Yields queries until no new name turns up. Give the rows of each to `addAnswer` before you take the next. */
   *listQuestions(): Generator<string> {
     while (this.#asked < this.#names.size) {
       const names = [...this.#names].slice(this.#asked);
@@ -41,20 +46,25 @@ export class PgSources {
 
   addAnswer(rows: PgRows): void {
     for (const [kind, hexName, hexText] of rows) {
-      const [name, text] = [decodeHex(hexName!), decodeHex(hexText ?? '')];
-      if (kind === 'text') this.#addText(text);
-      else if (!this.#addFunction(text, kind === 'v' && !harmless.test(name)))
-        this.danger ??= `it uses the function ${name}, which could change the leader`;
+      const name = decodeHex(hexName!);
+      const text = decodeHex(hexText ?? '');
+      if (kind === 'text') {
+        this.#addText(text);
+        continue;
+      }
+      const isSafe = this.#addFunction(text, kind === 'v' && !harmless.test(name));
+      if (!isSafe) this.danger ??= `it uses the function ${name}, which could change the leader`;
     }
   }
 
-  /** False if replab cannot see what the function does. */
+  /** False if the function may have effects that replab cannot see. `mayAct`: it is volatile, and not known as harmless. */
   #addFunction(definition: string, mayAct: boolean): boolean {
     // A trigger often has the name of a table or column, and no read can call it.
     if (/^ RETURNS trigger$/m.test(definition)) return true;
     const language = /^ LANGUAGE (\S+)$/m.exec(definition)?.[1];
     if (language !== 'sql' && language !== 'plpgsql')
       return (language === 'c' || language === 'internal') && !mayAct;
+
     this.#addText(definition);
     const words = [...splitPgTokens(definition.replace(/^AS \$\w+\$/m, ''))]
       .filter((token) => !isPgSpace(token) && !/['"]$/.test(token))
@@ -71,12 +81,15 @@ export class PgSources {
   }
 }
 
-/** Each row has the volatility of a function or `text`, a name, and a definition. Ids from 16384 are the user's. */
+/**
+ * Each row has a kind, a name and a definition. The kind is a function's volatility (`v`: volatile), or `text` for a view,
+ * an aggregate or an operator. OIDs from 16384 are the user's objects.
+ */
 function askForDefinitions(names: readonly string[]): string {
   const plain = names.filter((name) => /^\w+$/.test(name)).map((name) => `"${name}"`);
-  const odd = names.filter((name) => /\W/.test(name)).map(encodeHex);
+  const special = names.filter((name) => /\W/.test(name)).map(encodeHex);
   const isNamed = (column: string): string => `(${column} ${op('=')} any ('{${plain.join()}}')
-    or oid ${op('>=')} '16384' and ${inHex(column)} ${op('=')} any ('{${odd.join()}}'))`;
+    or oid ${op('>=')} '16384' and ${inHex(column)} ${op('=')} any ('{${special.join()}}'))`;
   return `with functions as (select oid, proname, provolatile, prokind from pg_catalog.pg_proc
       where ${isNamed('proname')} and (oid ${op('>=')} '16384' or provolatile ${op('=')} 'v'))
     select kind, ${inHex('name')}, ${inHex('body')} from (
