@@ -1,10 +1,18 @@
+/**
+ * A copy of a MySQL or MariaDB schema: tables, views, routines, triggers and foreign keys, as far as a session's user may
+ * see them.
+ *
+ * The server does not say which tables a statement writes, so the proxy works that out from the text and this catalog. For
+ * example, the catalog shows that `delete from orders` also changes `items`, whose foreign key has ON DELETE CASCADE.
+ */
 import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { MysqlName, NameUse } from './names.ts';
 import { hasUnclearStrings } from './statement.ts';
 
+/** The body of a view, routine or trigger is truncated to this length. */
 export const bodyChars = 15_000;
 
-/** Each row has a kind, a database, a name, and details. The limit overrides the session's `sql_select_limit`. */
+/** The queries that load the catalog. Each row has a kind, a database, a name, and details. LIMIT overrides `sql_select_limit`. */
 export const mysqlCatalogQuestions: readonly string[] = [
   `table_type, table_schema, table_name, engine FROM information_schema.tables WHERE table_schema ${notOfMysqlSystem}`,
   `'view', table_schema, table_name, LEFT(view_definition, ${bodyChars}) FROM information_schema.views WHERE table_schema ${notOfMysqlSystem}`,
@@ -13,10 +21,10 @@ export const mysqlCatalogQuestions: readonly string[] = [
   `'reference', unique_constraint_schema, referenced_table_name, constraint_schema, table_name, update_rule, delete_rule FROM information_schema.referential_constraints WHERE constraint_schema ${notOfMysqlSystem}`,
 ].map((rest) => `SELECT ${rest} LIMIT 1000000`);
 
-/** MySQL shows triggers only to a user who may create them. Each row of this answer is one grant. */
+/** MySQL shows triggers only to a user who may create them. Each row of this result is one grant. */
 export const mysqlGrantsQuestion = 'SHOW GRANTS';
 
-/** Those of the questions that `findMysqlSources` needs. */
+/** The queries for tables, views and routines, which are enough to find what a read uses. */
 export const mysqlSourceQuestions: readonly string[] = mysqlCatalogQuestions.slice(0, 3);
 
 export type Change = 'INSERT' | 'UPDATE' | 'DELETE';
@@ -25,8 +33,8 @@ interface Table extends MysqlName {
   readonly isView: boolean;
   readonly hasTransactions: boolean;
   readonly triggers: { readonly change: string; readonly body: Body }[];
-  /** The tables whose foreign keys follow a change of this one, and how they change. */
-  readonly children: { readonly change: Change; readonly table: Table; readonly ownChange: Change }[];
+  /** The tables whose foreign keys cascade: a `change` of this table causes a `childChange` in `table`. */
+  readonly children: { readonly change: Change; readonly table: Table; readonly childChange: Change }[];
 }
 
 /** The code of a routine, a trigger or a view. */
@@ -36,17 +44,16 @@ export interface Body {
   readonly sql: string;
   /** As far as its declaration tells. That counts only where `sql` is incomplete. */
   readonly mayWrite: boolean;
-  /** Each is absent until somebody needs it. */
+  /** Caches for what other files derive from `sql`. */
   pattern?: string;
   code?: string;
   hidesWrites?: boolean;
 }
 
 /** Other engines show the rows of other tables or servers. */
-const ownEngines = /^(?:|InnoDB|RocksDB|MyISAM|Aria|MEMORY|CSV|ARCHIVE|BLACKHOLE)$/i;
+const localEngines = /^(?:|InnoDB|RocksDB|MyISAM|Aria|MEMORY|CSV|ARCHIVE|BLACKHOLE)$/i;
 const writeWords = /\b(?:insert|update|delete|replace|call)\b/i;
 
-/** The schema, as far as the user of a session may see it. */
 export class MysqlCatalog {
   hasSequences = false;
   /** A SELECT can write through one of its functions. */
@@ -60,32 +67,17 @@ export class MysqlCatalog {
   /** The databases whose triggers the user sees, perhaps with `*`. Null without grants: it sees all. */
   #withTriggers: Set<string> | null = null;
 
-  /** Takes the answers to `mysqlCatalogQuestions` in their order, and perhaps that to `mysqlGrantsQuestion`. */
+  /** Takes the rows of `mysqlCatalogQuestions` in their order, and perhaps those of `mysqlGrantsQuestion`. */
   constructor(rows: Iterable<readonly string[]> = []) {
     for (const [kind = '', database = '', name = '', ...details] of rows) {
-      const key = `${database}.${name}`;
-      const [sql = '', ...more] = details;
-      this.hasWritingFunctions ||=
-        kind === 'FUNCTION' && (sql.length >= bodyChars || sql === '' || writeWords.test(sql));
-      if (kind === 'trigger')
-        this.findTable({ database, name })?.triggers.push({
-          change: more[0]!,
-          body: { database, sql, mayWrite: true },
-        });
-      else if (kind === 'reference') this.#addReference({ database, name }, details);
-      else if (/^(?:view|FUNCTION|PROCEDURE)$/.test(kind))
-        this.#bodies.set(`${kind} ${key}`.toLowerCase(), {
-          database,
-          sql,
-          mayWrite: kind !== 'view' && !/^(?:NO|READS) SQL/.test(more[0] ?? ''),
-        });
-      else if (kind.startsWith('GRANT ')) this.#addGrant(kind);
+      const object = { database, name };
+      if (/^(?:BASE TABLE|SYSTEM VERSIONED|VIEW)$/.test(kind)) this.#addTable(object, kind, details[0] ?? '');
+      else if (/^(?:view|FUNCTION|PROCEDURE)$/.test(kind)) this.#addBody(object, kind, details);
+      else if (kind === 'trigger') this.#addTrigger(object, details);
+      else if (kind === 'reference') this.#addReference(object, details);
+      else if (kind === 'SEQUENCE') this.#addSequence(object);
       else if (kind === 'PACKAGE BODY') this.#packages.add(name.toLowerCase());
-      else if (kind === 'SEQUENCE') {
-        this.hasSequences = true;
-        this.#unfollowed.set(key.toLowerCase(), 'it reads a sequence, and a replica has other values of it');
-      } else if (/^(?:BASE TABLE|SYSTEM VERSIONED|VIEW)$/.test(kind))
-        this.#addTable({ database, name }, kind, sql);
+      else if (kind.startsWith('GRANT ')) this.#addGrant(kind);
     }
   }
 
@@ -97,14 +89,14 @@ export class MysqlCatalog {
     return this.#bodies.get(`${bodyKind} ${database}.${name}`.toLowerCase());
   }
 
-  /** See `ReplicaRead.unfollowed`. */
+  /** Why the data of this object can change without a commit to it, as those of a sequence do; else null. */
   explainUnfollowed({ database, name }: MysqlName): string | null {
     return this.#unfollowed.get(`${database}.${name}`.toLowerCase()) ?? null;
   }
 
   /** The catalog lacks the code of MariaDB's packages. */
   mayBeOfPackage({ database, name }: MysqlName): boolean {
-    return [database, name].some((one) => this.#packages.has(one.toLowerCase()));
+    return [database, name].some((part) => this.#packages.has(part.toLowerCase()));
   }
 
   findTable({ database, name }: MysqlName): Table | undefined {
@@ -114,8 +106,30 @@ export class MysqlCatalog {
 
   /** False if a write to it can reach other tables in a way that the catalog does not show. */
   showsAllWrites(name: MysqlName): boolean {
-    const seesTriggers = ['*', name.database].some((one) => this.#withTriggers?.has(one) ?? true);
+    const seesTriggers = ['*', name.database].some((scope) => this.#withTriggers?.has(scope) ?? true);
     return seesTriggers && this.findTable(name)?.isView !== true && this.explainUnfollowed(name) === null;
+  }
+
+  #addBody(
+    { database, name }: MysqlName,
+    kind: string,
+    [sql = '', dataAccess = '']: readonly string[],
+  ): void {
+    const mayWrite = kind !== 'view' && !/^(?:NO|READS) SQL/.test(dataAccess);
+    const body = { database, sql, mayWrite };
+    this.#bodies.set(`${kind} ${database}.${name}`.toLowerCase(), body);
+    if (kind === 'FUNCTION') this.hasWritingFunctions ||= !isWholeBody(body) || writeWords.test(sql);
+  }
+
+  #addTrigger(table: MysqlName, [sql = '', change]: readonly string[]): void {
+    const body = { database: table.database, sql, mayWrite: true };
+    this.findTable(table)?.triggers.push({ change: change!, body });
+  }
+
+  #addSequence({ database, name }: MysqlName): void {
+    this.hasSequences = true;
+    const key = `${database}.${name}`.toLowerCase();
+    this.#unfollowed.set(key, 'it reads a sequence, and a replica has other values of it');
   }
 
   #addGrant(grant: string): void {
@@ -131,7 +145,7 @@ export class MysqlCatalog {
     this.#tables.set(key, table);
     // Only some servers ignore the case of names.
     if (!this.#tables.has(key.toLowerCase())) this.#tables.set(key.toLowerCase(), table);
-    if (!ownEngines.test(engine))
+    if (!localEngines.test(engine))
       this.#unfollowed.set(
         key.toLowerCase(),
         `it reads a table of ${engine}, whose writes replab does not see`,
@@ -142,11 +156,12 @@ export class MysqlCatalog {
     parent: MysqlName,
     [database = '', name = '', onUpdate = '', onDelete = '']: readonly string[],
   ): void {
-    const [children, table] = [this.findTable(parent)?.children, this.findTable({ database, name })];
+    const children = this.findTable(parent)?.children;
+    const table = this.findTable({ database, name });
     if (children === undefined || table === undefined) return;
-    if (/^(?:CASCADE|SET)/.test(onUpdate)) children.push({ change: 'UPDATE', table, ownChange: 'UPDATE' });
+    if (/^(?:CASCADE|SET)/.test(onUpdate)) children.push({ change: 'UPDATE', table, childChange: 'UPDATE' });
     if (/^(?:CASCADE|SET)/.test(onDelete))
-      children.push({ change: 'DELETE', table, ownChange: onDelete === 'CASCADE' ? 'DELETE' : 'UPDATE' });
+      children.push({ change: 'DELETE', table, childChange: onDelete === 'CASCADE' ? 'DELETE' : 'UPDATE' });
   }
 }
 
@@ -154,7 +169,10 @@ export function isWholeBody({ sql }: Body): boolean {
   return sql !== '' && sql.length < bodyChars;
 }
 
-/** MySQL lists a body without the escapes of its strings, so the rest of it may look like a string. */
+/**
+ * Whether the body may have writes that its text does not show. It may be hidden or truncated. And MySQL lists a body
+ * without the escapes of its strings, so code may look like the inside of a string.
+ */
 export function mayHideWrites(body: Body): boolean {
   return (body.hidesWrites ??= isWholeBody(body)
     ? writeWords.test(body.sql) && hasUnclearStrings(body.sql)

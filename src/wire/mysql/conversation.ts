@@ -1,3 +1,13 @@
+/**
+ * Relays one connection to MySQL or MariaDB through the proxy (the `host`), and finds its commits, so that a fault can hit one.
+ *
+ * While `host.wantsCommits`, a command that runs SQL is *gathered* (buffered until it is complete) and given to *steps*: a
+ * generator that talks to the server, and yields each request whose reply it needs. For an INSERT in autocommit, the steps
+ * announce the commit, send the INSERT, and hold its OK packet until the host lets it pass. Later commands wait for the steps.
+ *
+ * Otherwise no steps run and packets pass *raw*, but the session is still tracked, because a trap may be armed at any time. For
+ * TLS, compression, replication and replab's own connections, the conversation *steps aside*: all further bytes pass unread.
+ */
 import { ByteBuffer } from '../buffers.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
 import { MysqlExchange, type MysqlSteps } from './exchange.ts';
@@ -16,16 +26,15 @@ const maxRequestBytes = 16 * 2 ** 20;
 const replicationCommands: ReadonlySet<number | undefined> = new Set([0x12, 0x15, 0x1e, 0x20]);
 const none = new Uint8Array(0);
 
-/** A reason to step aside, as for `stepAside`; undefined if there is none. */
+/** The reason to step aside, for users. Null: step aside silently, because no commit counts here. Undefined: carry on. */
 type Obstacle = string | null | undefined;
 
-/** Finds the commits on a connection to MySQL or MariaDB. README.md has the rules. */
 export class MysqlConversation implements Conversation {
   readonly #host: ConversationHost;
   readonly #exchange: MysqlExchange;
   readonly #probe: MysqlReadProbe;
   #stage: 'greeting' | 'login' | 'session' | 'aside' = 'greeting';
-  /** The connection has begun while commits were wanted. */
+  /** The connection began while commits were wanted, so the proxy changes its handshake to get the GTID of each commit. */
   #isAdapted = false;
   /** The waiting bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
   #chunk: Uint8Array = none;
@@ -34,11 +43,12 @@ export class MysqlConversation implements Conversation {
   /** The message that the client is sending begins a request. Others continue a login, or carry a file. */
   #isCommand = false;
   #steps: MysqlSteps | null = null;
+  /** The request whose reply the steps wait for. */
   #awaited: MysqlRequest | null = null;
 
   constructor(host: ConversationHost, clock: MysqlSchemaClock) {
     this.#host = host;
-    this.#exchange = new MysqlExchange(host, clock, () => this.#goOn(this.#advance()));
+    this.#exchange = new MysqlExchange(host, clock, () => this.#flushOrStepAside(this.#advance()));
     this.#probe = new MysqlReadProbe(this.#exchange);
     this.#exchange.replies.expect(new MysqlRequest(none, 'shown', commands.connect));
   }
@@ -64,7 +74,8 @@ export class MysqlConversation implements Conversation {
     if (this.#isOver || bytes.length === 0) return;
     if (this.#chunk === none) this.#chunk = bytes;
     else this.#later.add(bytes);
-    this.#goOn(this.#stage === 'greeting' ? notMysqlProtocol : this.#advance());
+    // The server must speak first.
+    this.#flushOrStepAside(this.#stage === 'greeting' ? notMysqlProtocol : this.#advance());
   }
 
   fromServer(bytes: Uint8Array): void {
@@ -72,13 +83,15 @@ export class MysqlConversation implements Conversation {
     const { client, server, replies } = this.#exchange;
     for (let at = 0; at < bytes.length && !this.#isOver;) {
       if (this.#stage === 'greeting' && server.isBetween) this.#isAdapted = this.#host.wantsCommits;
-      if (server.isBetween && this.#isAnswerRaw) server.passage = 'raw';
+      if (server.isBetween && this.#isReplyRaw) server.passage = 'raw';
+
       at = server.readHeader(bytes, at, client);
       if (!server.hasHeader) break;
       const passage = (server.passage ??= replies.choosePassage(server.length));
       at = server.readPayload(bytes, at, client);
       const payload = server.takeMessage();
       if (payload === null) continue;
+
       let obstacle = this.#readReply(payload, passage);
       if (obstacle === undefined) obstacle = this.#advance();
       if (obstacle !== undefined) return this.#stepAside(obstacle, bytes.subarray(at));
@@ -89,7 +102,7 @@ export class MysqlConversation implements Conversation {
   serverEnded(): void {
     if (this.#isOver) return;
     const { replies } = this.#exchange;
-    // An answer that waits for a hidden request is not true yet, unless it is an error.
+    // A held success may still depend on a hidden COMMIT, so only an error is passed on.
     const held = replies.takeHeld();
     if (held.at(-1)?.[0] === mysqlReplies.error)
       for (const payload of held) this.#exchange.client.send(payload);
@@ -101,11 +114,12 @@ export class MysqlConversation implements Conversation {
     return this.#stage === 'aside' || this.#exchange.isOver;
   }
 
-  get #isAnswerRaw(): boolean {
+  get #isReplyRaw(): boolean {
     if (this.#stage === 'greeting') return !this.#isAdapted;
     return (this.#exchange.replies.current?.view ?? 'raw') === 'raw';
   }
 
+  /** Once the proxy has changed the handshake or switched on GTID reports, it must convert replies until the connection ends. */
   get #isRequestRaw(): boolean {
     if (this.#stage === 'login') return !this.#isAdapted;
     const { session } = this.#exchange;
@@ -114,11 +128,11 @@ export class MysqlConversation implements Conversation {
       !session.handshake.isChanged &&
       !session.hidesGtids &&
       this.#steps === null &&
-      this.#isAnswerRaw
+      this.#isReplyRaw
     );
   }
 
-  #goOn(obstacle: Obstacle): void {
+  #flushOrStepAside(obstacle: Obstacle): void {
     if (obstacle === undefined) this.#exchange.flush();
     else this.#stepAside(obstacle, none);
   }
@@ -140,10 +154,13 @@ export class MysqlConversation implements Conversation {
         this.#step(this.#steps!);
         continue;
       }
+
       if (this.#at === this.#chunk.length) {
         this.#chunk = this.#later.length === 0 ? none : this.#later.take();
         this.#at = 0;
       }
+
+      // Read the header of the client's next packet, and decide how its message passes.
       if (client.isBetween && this.#chunk !== none && this.#isRequestRaw) client.passage = 'raw';
       const hadHeader = client.hasHeader;
       this.#at = client.readHeader(this.#chunk, this.#at, server);
@@ -151,9 +168,11 @@ export class MysqlConversation implements Conversation {
         if (this.#chunk === none) break;
         continue;
       }
-      if (client.passage === null && (client.passage = this.#choosePassage()) === null) break;
+      client.passage ??= this.#choosePassage();
+      if (client.passage === null) break;
       const { passage } = client;
       if (passage === 'raw' && !hadHeader && client.isFirstPacket) this.#isCommand = this.#beginsCommand;
+
       this.#at = client.readPayload(this.#chunk, this.#at, server);
       const payload = client.takeMessage();
       const obstacle = payload === null ? undefined : this.#readRequest(payload, passage);
@@ -168,7 +187,7 @@ export class MysqlConversation implements Conversation {
     return this.#stage === 'session' && client.number === 0 && !replies.wantsFile;
   }
 
-  /** Null: the command has to wait for the answers to all earlier ones. */
+  /** Null: the command has to wait for the replies to all earlier ones. */
   #choosePassage(): MysqlPassage | null {
     const { client, server, replies } = this.#exchange;
     this.#isCommand = this.#beginsCommand;
@@ -191,13 +210,20 @@ export class MysqlConversation implements Conversation {
       this.#stage = 'session';
       return obstacle;
     }
-    if (!this.#isCommand) return void (replies.wantsFile &&= client.length > 0);
-    const request = new MysqlRequest(payload, view);
-    const start = passage === 'gathered' ? chooseMysqlSteps(request, this.#host) : null;
-    if (start !== null) {
-      this.#step(start(exchange, this.#probe, payload));
+
+    if (!this.#isCommand) {
+      // An empty packet ends the file of LOAD DATA LOCAL.
+      replies.wantsFile &&= client.length > 0;
       return undefined;
     }
+
+    const request = new MysqlRequest(payload, view);
+    const startSteps = passage === 'gathered' ? chooseMysqlSteps(request, this.#host) : null;
+    if (startSteps !== null) {
+      this.#step(startSteps(exchange, this.#probe, payload));
+      return undefined;
+    }
+
     if (request.runsSql) exchange.savedWarnings = null;
     // Between two traps, replab's own commands may change the schema unseen.
     if (!this.#host.wantsCommits) session.catalogAt = null;

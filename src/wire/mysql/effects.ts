@@ -1,4 +1,8 @@
-/** The server does not say which tables a statement writes. So the reader finds them in its text, and in the schema. */
+/**
+ * Predicts which tables a MySQL statement may write. The server does not say, so this reads the statement's text, and follows
+ * triggers, foreign keys and routines through the catalog. If `orders` has an INSERT trigger that updates `stock`, then
+ * `insert into orders …` has the tables `orders` and `stock`. `call pay(1)` counts as a write if the body of `pay` can write.
+ */
 import { escapeControls } from '../../lib/controls.ts';
 import { mysqlGrammar } from '../../lib/sql/mysql.ts';
 import { bodyChars, mayHideWrites, type Body, type Change, type MysqlCatalog } from './catalog.ts';
@@ -20,22 +24,23 @@ export interface MysqlEffect {
 
 interface Scope {
   readonly catalog: MysqlCatalog;
-  /** With keys as `findTemporaryTables` gives them. */
+  /** Each as `database.name` in lower case. Writes to them do not count. */
   readonly temporaryTables: ReadonlySet<string>;
 }
 
-const manners = '(?: (?:low_priority|delayed|high_priority|ignore|quick)\\b)*';
-/** A write whose table is not captured may have several. */
+const modifiers = '(?: (?:low_priority|delayed|high_priority|ignore|quick)\\b)*';
+/** Finds each write in a text, and captures its table. Without a capture, as in an UPDATE with a join, the tables are unknown. */
 const writeForms = new RegExp(
   `(?<![\`".@\\w]|\\b(?:for|key|on) )(?:${[
-    `(?:insert|replace)\\b(?! ?\\()${manners}(?: into\\b(?: table\\b)?)? ?(${namePath})?`,
-    `update\\b${manners}(?: ?(${namePath})(?: (?:as )?${namePart})? ?\\bset\\b)?`,
-    `delete\\b${manners}(?: from ?(${namePath})(?![^;]*\\busing\\b))?`,
+    `(?:insert|replace)\\b(?! ?\\()${modifiers}(?: into\\b(?: table\\b)?)? ?(${namePath})?`,
+    `update\\b${modifiers}(?: ?(${namePath})(?: (?:as )?${namePart})? ?\\bset\\b)?`,
+    `delete\\b${modifiers}(?: from ?(${namePath})(?![^;]*\\busing\\b))?`,
     `truncate\\b(?! ?\\()(?: table\\b)? ?(${namePath})`,
     `load (?:data|xml)\\b.*?\\binto table ?(${namePath})`,
   ].join('|')})`,
   'gi',
 );
+/** Statements that commit, also implicitly, as DDL does. */
 const mayCommit =
   /(?<![`".@\w])(?:commit|start transaction|truncate(?! ?\()|(?:create|alter|drop|rename)(?! (?:or replace )?temporary)|autocommit)\b/i;
 
@@ -44,22 +49,27 @@ export function findMysqlEffect(scope: Scope, statement: MysqlStatement): MysqlE
   const { catalog, temporaryTables } = scope;
   const { kind, outline, lexing } = statement;
   const runsStatements = kind === 'call' || kind === 'commit-write';
-  if (kind === 'read' ? !catalog.hasBodies : kind !== 'write' && !runsStatements) return null;
+  // A read can write only through a stored function.
+  const mayWrite = kind === 'read' ? catalog.hasBodies : kind === 'write' || runsStatements;
+  if (!mayWrite) return null;
+
   const { pattern, text } = statement.wording;
   const isCut = text.endsWith('…');
   const search = new EffectSearch(scope);
-  const { effect, seen } = search;
-  // The lost end of a long insert may be that of an upsert.
+  const { effect, visited } = search;
+  // The truncated end of a long INSERT may make it an upsert.
   if (kind !== 'read')
     search.followWrites(isCut ? `${pattern} on duplicate key update` : pattern, lexing.database);
   if (runsStatements) search.noteStatements(pattern);
   search.followNames(pattern, lexing.database);
-  // A procedure that the catalog lacks may be new, or one of the server's own.
+
+  // The target was not found. A procedure that the catalog lacks may be new, or one of the server's own.
   const isUnknown =
     kind === 'call'
-      ? outline === 'execute' || (/^call\b/.test(outline) && seen.size === 0)
-      : kind === 'write' && seen.size === 0 && temporaryTables.size === 0;
+      ? outline === 'execute' || (/^call\b/.test(outline) && visited.size === 0)
+      : kind === 'write' && visited.size === 0 && temporaryTables.size === 0;
   if (isUnknown || (isCut && kind !== 'read' && catalog.hasWritingFunctions)) effect.tables = null;
+
   // A write through a join or a view may go to any table that it names.
   if (effect.tables === null)
     effect.cannotRollBack ||= findMysqlSources(catalog, pattern, lexing.database).tables.some(
@@ -73,7 +83,7 @@ export function findMysqlEffect(scope: Scope, statement: MysqlStatement): MysqlE
 class EffectSearch {
   readonly effect: MysqlEffect = { tables: [], cannotRollBack: false, mayCommit: false, runsCode: false };
   /** The writes and the bodies so far. */
-  readonly seen = new Set<string | Body>();
+  readonly visited = new Set<string | Body>();
   readonly #scope: Scope;
 
   constructor(scope: Scope) {
@@ -82,7 +92,7 @@ class EffectSearch {
 
   followWrites(pattern: string, database: string): void {
     for (const [form, ...paths] of pattern.matchAll(writeForms)) {
-      const target = paths.find((one) => one !== undefined);
+      const target = paths.find((path) => path !== undefined);
       if (target === undefined) this.effect.tables = null;
       else
         for (const change of listChanges(form, pattern)) this.#write(resolveName(target, database), change);
@@ -101,24 +111,28 @@ class EffectSearch {
   }
 
   #write(name: MysqlName, change: Change | null, firesTriggers = true): void {
-    const { effect, seen } = this;
+    const { effect, visited } = this;
     const { catalog, temporaryTables } = this.#scope;
     const key = `${name.database}.${name.name}`;
-    if (temporaryTables.has(key.toLowerCase()) || seen.has(`${change} ${firesTriggers} ${key}`)) return;
-    seen.add(`${change} ${firesTriggers} ${key}`);
+    const visit = `${change} ${firesTriggers} ${key}`;
+    if (temporaryTables.has(key.toLowerCase()) || visited.has(visit)) return;
+    visited.add(visit);
+
     const table = catalog.findTable(name);
     if (!catalog.showsAllWrites(name)) effect.tables = null;
     effect.tables?.push({ database: (table ?? name).database, name: escapeControls((table ?? name).name) });
     effect.cannotRollBack ||= table?.hasTransactions === false;
-    for (const one of table?.triggers ?? [])
-      if (firesTriggers && one.change === change) this.#enter(one.body);
-    for (const one of table?.children ?? [])
-      if (one.change === change) this.#write(one.table, one.ownChange, false);
+
+    for (const trigger of table?.triggers ?? [])
+      if (firesTriggers && trigger.change === change) this.#enter(trigger.body);
+    // A cascade of a foreign key fires no trigger.
+    for (const child of table?.children ?? [])
+      if (child.change === change) this.#write(child.table, child.childChange, false);
   }
 
   #enter(body: Body | undefined): void {
-    if (body === undefined || this.seen.has(body)) return;
-    this.seen.add(body);
+    if (body === undefined || this.visited.has(body)) return;
+    this.visited.add(body);
     this.effect.runsCode = true;
     if (mayHideWrites(body)) this.effect.tables = null;
     const lexing = { grammar: mysqlGrammar, hasAnsiQuotes: false };
@@ -129,7 +143,7 @@ class EffectSearch {
   }
 }
 
-/** TRUNCATE fires no trigger. */
+/** The trigger events of a write. Null is TRUNCATE, which fires no trigger. */
 function listChanges(form: string, pattern: string): readonly (Change | null)[] {
   const verb = /^\w+/.exec(form)![0].toUpperCase();
   if (verb === 'UPDATE' || verb === 'DELETE') return [verb];

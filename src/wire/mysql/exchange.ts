@@ -1,3 +1,10 @@
+/**
+ * Lets the proxy run its own SQL inside a client's MySQL session, unseen by the client, and report commits to traps.
+ *
+ * The code that does so is written as *steps*: generators that yield the request whose reply they need. For example,
+ * `yield* exchange.ask('SHOW GRANTS')` sends the query, hides the reply from the client, and returns the request with its
+ * `rows`. Meanwhile the client's next commands wait.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { ConversationHost, PendingCommit } from '../conversation.ts';
@@ -8,17 +15,16 @@ import { MysqlReplies } from './replies.ts';
 import { MysqlRequest, type MysqlView } from './request.ts';
 import { MysqlSession, type MysqlSchemaClock } from './session.ts';
 
-/** Work that waits for the server. It yields the request whose answer it needs. Meanwhile the client's next commands wait. */
+/** Steps resume once the request that they have yielded `isDone`. */
 export type MysqlSteps<T = void> = Generator<MysqlRequest, T, void>;
 
-/** The means with which steps talk to the server in a client's session. */
 export class MysqlExchange {
   readonly host: ConversationHost;
   readonly client: MysqlPeer;
   readonly server: MysqlPeer;
   readonly session: MysqlSession;
   readonly replies: MysqlReplies;
-  /** The answer to SHOW WARNINGS about the client's last statement, if a hidden one has cleared them. */
+  /** The reply to SHOW WARNINGS about the client's last statement, if a hidden one has cleared them. */
   savedWarnings: readonly Uint8Array[] | null = null;
   /** A trap has taken the connection, or it has ended. */
   isOver = false;
@@ -47,7 +53,7 @@ export class MysqlExchange {
     return request;
   }
 
-  /** Runs a statement of the reader, which has only ASCII. */
+  /** Runs a hidden statement of the proxy. `sql` must be ASCII. */
   ask(sql: string): MysqlSteps<MysqlRequest> {
     return this.run(this.buildQuery(sql, 'hidden'));
   }
@@ -57,19 +63,19 @@ export class MysqlExchange {
     return new MysqlRequest(writeLatin1(String.fromCharCode(mysqlCommands.query) + noAttributes + sql), view);
   }
 
-  /** Learns the status, which an error does not have. The warnings of the session stay. */
+  /** Fetches the status flags, which an error packet lacks. Unlike a query, a ping leaves the session's warnings alone. */
   ping(): MysqlSteps<MysqlRequest> {
     return this.run(new MysqlRequest(Uint8Array.of(mysqlCommands.ping), 'hidden'));
   }
 
-  /** Does not return if a trap takes the request. */
+  /** Call it before sending a request that commits. It does not return if a trap takes the request. */
   *beginCommit(commit: Commit): MysqlSteps {
     this.flush();
     this.#pending = this.host.beginCommit(commit);
     if (this.#pending === null) yield* this.#stop();
   }
 
-  /** Does not return if a trap takes the answer. */
+  /** Call it once the server has replied. It does not return if a trap takes the reply. */
   *settleCommit(hasSucceeded: boolean, gtid: string | null): MysqlSteps {
     const pending = this.#pending!;
     this.#pending = null;
@@ -78,7 +84,7 @@ export class MysqlExchange {
     else if (!pending.succeed(gtid ?? undefined)) yield* this.#stop();
   }
 
-  /** For a commit that only its answer has shown. */
+  /** For a commit that was not predicted, and that only the server's reply has revealed. */
   *reportCommit(commit: Commit): MysqlSteps {
     if (this.host.wouldLoseRequest(commit))
       this.host.noteUnread(
@@ -88,7 +94,7 @@ export class MysqlExchange {
     if (!this.host.passBlocking(commit, 'reply')) yield* this.#stop();
   }
 
-  /** `judge` is as `ReadWatch.judge`. */
+  /** Waits for the check for stale reads. `judge` returns true if it will call `resume` later. The yielded request is never sent. */
   *awaitVerdict(judge: (resume: () => void) => boolean): MysqlSteps {
     const verdict = new MysqlRequest(new Uint8Array(0), 'hidden');
     const waits = judge(() => {

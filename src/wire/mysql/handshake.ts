@@ -1,8 +1,16 @@
+/**
+ * Reads the capability flags in the server's greeting and the client's login, which decide the format of all later packets.
+ *
+ * If a trap or a check is on when a connection begins, the proxy *adapts* both packets. It removes TLS and compression from
+ * the greeting, so that it can read the traffic. It adds SESSION_TRACK and DEPRECATE_EOF to the login, so that each reply
+ * can carry the GTID of its commit; the replies must then be converted back for the client. Other connections have GTIDs
+ * only as far as the client's own flags allow.
+ */
 import { readLatin1 } from '../latin1.ts';
 import { readUtf8 } from '../utf8.ts';
 import { MysqlFields } from './protocol.ts';
 
-/** The connections of replab itself have this attribute. */
+/** replab's own connections have this connection attribute, and the proxy does not read them. */
 export const ownMysqlAttribute = 'replab_own_connection';
 export const notMysqlProtocol = 'a connection does not follow the protocol of MySQL';
 
@@ -26,7 +34,6 @@ const unreadable = flags.tls | flags.zlib | flags.zstd;
 /** Only with both does each reply report its commit. */
 const reporting = flags.sessionTrack | flags.deprecateEof;
 
-/** What the two sides have agreed on. The reader may have asked the server for more than the client has. */
 export class MysqlHandshake {
   isMaria = false;
   /** As in the greeting. MariaDB 10 puts `5.5.5-` before it. */
@@ -35,48 +42,53 @@ export class MysqlHandshake {
   allowsMultiStatements = false;
   #offered = 0;
   #offeredByMaria = 0;
-  #client = 0;
-  #server = 0;
-  #maria = 0;
+  /** The flags that the client believes to be in force, and those that the server does. Adapting makes them differ. */
+  #clientFlags = 0;
+  #serverFlags = 0;
+  #mariaFlags = 0;
 
   get isChanged(): boolean {
-    return this.#client !== this.#server;
+    return this.#clientFlags !== this.#serverFlags;
   }
 
   /** Each reply of the server can report its commit. */
   get reportsCommits(): boolean {
-    return (this.#server & reporting) === reporting;
+    return (this.#serverFlags & reporting) === reporting;
   }
 
   get serverTracks(): boolean {
-    return (this.#server & flags.sessionTrack) !== 0;
+    return (this.#serverFlags & flags.sessionTrack) !== 0;
   }
 
   get clientTracks(): boolean {
-    return (this.#client & flags.sessionTrack) !== 0;
+    return (this.#clientFlags & flags.sessionTrack) !== 0;
   }
 
   get serverSendsEof(): boolean {
-    return (this.#server & flags.deprecateEof) === 0;
+    return (this.#serverFlags & flags.deprecateEof) === 0;
   }
 
   get clientWantsEof(): boolean {
-    return (this.#client & flags.deprecateEof) === 0;
+    return (this.#clientFlags & flags.deprecateEof) === 0;
   }
 
   get hasQueryAttributes(): boolean {
-    return (this.#client & flags.queryAttributes) !== 0;
+    return (this.#clientFlags & flags.queryAttributes) !== 0;
   }
 
   /** A byte behind the number of columns says whether their definitions follow. */
   get maySkipColumns(): boolean {
-    return (this.#client & flags.optionalMetadata) !== 0 || (this.#maria & mariaCacheMetadata) !== 0;
+    return (
+      (this.#clientFlags & flags.optionalMetadata) !== 0 || (this.#mariaFlags & mariaCacheMetadata) !== 0
+    );
   }
 
-  /** With `adapts`, it takes TLS and compression out of the payload, so that the client does without them. */
+  /** With `adapts`, it changes the payload in place. */
   readGreeting(payload: Uint8Array, adapts: boolean): void {
     const fields = new MysqlFields(payload, 1);
     this.version = readLatin1(fields.readUntilZero());
+    // The flags come in two halves. Before them are the connection id (4 bytes), the salt (8) and a filler. Between them
+    // are the character set (1) and the status (2).
     const at = fields.at + 13;
     const offsets = [at, at + 1, at + 5, at + 6];
     this.#offered = offsets.reduce((all, offset, i) => all | ((payload[offset] ?? 0) << (8 * i)), 0);
@@ -88,22 +100,24 @@ export class MysqlHandshake {
   }
 
   /**
-   * Reads the client's answer to the greeting. With `adapts`, it changes the payload so that the server reports all commits.
-   * Returns a reason to step aside, as for `stepAside`, or else undefined.
+   * With `adapts`, it changes the payload in place. Undefined: the proxy can read this connection. Otherwise the result is
+   * the reason for users why it cannot, or null for a connection of replab itself.
    */
   readLogin(payload: Uint8Array, adapts: boolean): string | null | undefined {
     const asked = new MysqlFields(payload).readInt(4);
     if (readLatin1(payload).includes(ownMysqlAttribute)) return null;
     if (payload.length < 32 || !(asked & flags.protocol41)) return notMysqlProtocol;
     if (asked & flags.tls) return 'a client speaks TLS';
-    this.#client = this.#server = asked & this.#offered;
-    if (this.#client & unreadable) return 'a client compresses its traffic';
-    this.#maria = asked & flags.mysql ? 0 : payload[28]! & this.#offeredByMaria;
+
+    this.#clientFlags = this.#serverFlags = asked & this.#offered;
+    if (this.#clientFlags & unreadable) return 'a client compresses its traffic';
+    this.#mariaFlags = asked & flags.mysql ? 0 : payload[28]! & this.#offeredByMaria;
     this.allowsMultiStatements = (asked & flags.multiStatements) !== 0;
     if (asked & flags.database) this.readDatabase(payload, 32, (asked & flags.longAuthData) !== 0);
+
     if (!adapts) return undefined;
-    this.#server |= reporting & this.#offered;
-    writeFlags(payload, [0, 1, 2, 3], (asked & ~unreadable) | this.#server);
+    this.#serverFlags |= reporting & this.#offered;
+    writeFlags(payload, [0, 1, 2, 3], (asked & ~unreadable) | this.#serverFlags);
     return undefined;
   }
 

@@ -1,4 +1,7 @@
-/** Finds the names of tables and routines in the code of a statement. */
+/**
+ * Finds the names of tables and routines in MySQL code, with patterns instead of a parser. In the database `shop`, `call
+ * pay(tax(1))` uses the procedure `shop.pay` and the function `shop.tax`. The caller looks the names up in the catalog.
+ */
 import type { MysqlStatement } from './statement.ts';
 
 export interface MysqlName {
@@ -9,16 +12,17 @@ export interface MysqlName {
 /** Sources of regular expressions: one name, and one that may have its database. */
 export const namePart = '(?:`(?:[^`]|``)+`|"[^"]*"|[\\w$\\x80-\\uFFFF]+)';
 export const namePath = `${namePart}(?: ?\\. ?${namePart})?`;
+/** Captures a preceding CALL, the name, and a following `(`. */
 const names = new RegExp(`(\\bcall(?: |(?=[\`"])))?(${namePath})( ?\\()?`, 'gi');
-/** Such code runs statements that it does not show. */
+/** Code that runs statements which its text does not show. */
 export const dynamicMysql = /(?<![`".@\w])(?:execute|xa commit)\b/i;
 
-/** `bodyKind` says what the name is, if it has code. */
+/** `bodyKind`: the kind of stored code that the name would be in its place. Any name without CALL or `(` may be a view. */
 export interface NameUse extends MysqlName {
   readonly bodyKind: 'procedure' | 'function' | 'view';
 }
 
-/** Each word of the code, also those that are no names. */
+/** Lists every word, also keywords: the catalog decides which of them exist. */
 export function listNameUses(code: string, database: string): readonly NameUse[] {
   return Array.from(code.matchAll(names), ([, isCall, target, hasArguments]) => ({
     ...resolveName(target!, database),
@@ -26,10 +30,11 @@ export function listNameUses(code: string, database: string): readonly NameUse[]
   }));
 }
 
+/** Removes the quotes from `target`, and adds `database` if it names none. */
 export function resolveName(target: string, database: string): MysqlName {
   const parts = target
     .match(new RegExp(namePart, 'g'))!
-    .map((one) => one.replace(/^[`"](.*).$/, '$1').replaceAll('``', '`'));
+    .map((part) => part.replace(/^[`"](.*).$/, '$1').replaceAll('``', '`'));
   return { database: parts.at(-2) ?? database, name: parts.at(-1)! };
 }
 
@@ -38,7 +43,7 @@ const createdOrDropped = new RegExp(
   'i',
 );
 
-/** The tables that a CREATE or DROP names, as keys. */
+/** The tables that a CREATE or DROP names, each as `database.name` in lower case. */
 export function findTemporaryTables({ wording, lexing }: MysqlStatement): readonly string[] {
   const [, list = ''] = createdOrDropped.exec(wording.pattern) ?? [];
   return Array.from(list.matchAll(new RegExp(namePath, 'g')), ([target]) => {

@@ -1,27 +1,35 @@
+/**
+ * Reads and writes the packets on one side of a proxied MySQL connection, however the bytes are split into chunks.
+ *
+ * A packet has a length of 3 bytes, a sequence number and a payload: a ping is `01 00 00 | 00 | 0e`. The numbers count
+ * through a command and its reply. The proxy adds and hides packets, so it keeps a separate count for each side.
+ *
+ * For each packet, call `readHeader`, set `passage` if it is null, and then call `readPayload` and `takeMessage`.
+ */
 import { assert } from '../../lib/assert.ts';
 import { ByteBuffer, ByteOutbox } from '../buffers.ts';
 
 const headerBytes = 4;
 /** A message that fills a packet goes on in the next one. */
 export const fullMysqlPacket = 0xff_ffff;
-/** The reader looks at so many bytes of a message that it does not gather. */
+/** So many bytes are copied of a message that is not `gathered`. */
 export const keptMysqlBytes = 65_535;
 
 /**
  * How a message passes.
  * - `raw`: as it arrives, and unchanged.
  * - `streamed`: as it arrives, with the sequence numbers that the other side expects.
- * - `gathered`: not at all. The reader gets its whole payload.
+ * - `gathered`: not at all. The proxy buffers its whole payload.
  * - `dropped`: not at all.
  */
 export type MysqlPassage = 'raw' | 'streamed' | 'gathered' | 'dropped';
 
-/** The connection to the client or to the server. The packets of a command and of its answer are numbered together. */
+/** The client's or the server's side. In its methods, `other` is the opposite side, to which the bytes pass. */
 export class MysqlPeer {
   readonly outbox: ByteOutbox;
   /** The number of the next packet, in either direction. */
   nextNumber = 0;
-  /** How the message that the peer is sending passes; null until the reader has decided. */
+  /** How the message that the peer is sending passes; null until the caller has decided. */
   passage: MysqlPassage | null = null;
   /** The length of the payload in the first packet of that message. */
   length = 0;
@@ -30,14 +38,15 @@ export class MysqlPeer {
   #headerSeen = 0;
   /** The bytes that the current packet lacks; -1 until its header has passed. */
   #missing = -1;
-  #isSequel = false;
+  /** The current packet continues a message of 16 MiB or more. */
+  #isContinuation = false;
 
   constructor(write: (bytes: Uint8Array) => void) {
     this.outbox = new ByteOutbox(write);
   }
 
   get isBetween(): boolean {
-    return this.#headerSeen === 0 && !this.#isSequel;
+    return this.#headerSeen === 0 && !this.#isContinuation;
   }
 
   get hasHeader(): boolean {
@@ -45,7 +54,7 @@ export class MysqlPeer {
   }
 
   get isFirstPacket(): boolean {
-    return !this.#isSequel;
+    return !this.#isContinuation;
   }
 
   /** The number of the packet that the peer is sending, or has sent last. */
@@ -64,7 +73,7 @@ export class MysqlPeer {
     let to = from;
     while (!this.hasHeader && to < chunk.length) this.#header[this.#headerSeen++] = chunk[to++]!;
     if (this.passage === 'raw') other.outbox.add(chunk, from, to);
-    if (this.hasHeader && !this.#isSequel) this.length = this.#packetLength;
+    if (this.hasHeader && !this.#isContinuation) this.length = this.#packetLength;
     return to;
   }
 
@@ -77,8 +86,8 @@ export class MysqlPeer {
       if (this.passage === 'streamed') other.#sendHeader(this.#missing);
     }
     const to = Math.min(chunk.length, from + this.#missing);
-    const room = this.passage === 'gathered' ? Infinity : keptMysqlBytes - this.#kept.length;
-    this.#kept.add(chunk, from, Math.min(to, from + room));
+    const maxKept = this.passage === 'gathered' ? Infinity : keptMysqlBytes - this.#kept.length;
+    this.#kept.add(chunk, from, Math.min(to, from + maxKept));
     if (this.passage === 'raw' || this.passage === 'streamed') other.outbox.add(chunk, from, to);
     this.#missing -= to - from;
     return to;
@@ -87,15 +96,15 @@ export class MysqlPeer {
   /** The payload, or its first bytes, once the message is complete. */
   takeMessage(): Uint8Array | null {
     if (this.#missing !== 0) return null;
-    this.#isSequel = this.#packetLength === fullMysqlPacket;
+    this.#isContinuation = this.#packetLength === fullMysqlPacket;
     this.#headerSeen = 0;
     this.#missing = -1;
-    if (this.#isSequel) return null;
+    if (this.#isContinuation) return null;
     this.passage = null;
     return this.#kept.take();
   }
 
-  /** Passes on the part of a message that it has kept back. */
+  /** Forwards the withheld part of the current message, before the proxy stops parsing this connection. */
   giveUp(other: MysqlPeer): void {
     if (this.passage === 'raw') return;
     if (this.#missing === -1 || this.passage === 'gathered')

@@ -1,3 +1,11 @@
+/**
+ * Reads the binary parameters of MySQL's prepared statements, and formats them as literals for reports: the INT `07 00 00
+ * 00` as `7`, and a string as `'Ann'`. COM_STMT_EXECUTE has these fields:
+ *
+ *     command, id, flags, iterations (10 bytes) | a bit for each NULL | 1 if types follow | u16 type of each | values
+ *
+ * With query attributes, a count precedes the bits, each type has a name, and the attributes follow the parameters.
+ */
 import { spellingLimits } from '../../statements/commit-values.ts';
 import { ByteBuffer } from '../buffers.ts';
 import { readUtf8 } from '../utf8.ts';
@@ -28,7 +36,7 @@ const fixedBytes: typeof integerBytes = {
 };
 const maxValues = 10_000;
 
-/** The index at which the text of a COM_QUERY begins, behind its attributes. */
+/** The index at which the text of a COM_QUERY begins, behind its query attributes. */
 export function skipMysqlAttributes(payload: Uint8Array): number {
   const fields = new MysqlFields(payload, 1);
   const count = fields.readLength();
@@ -37,7 +45,7 @@ export function skipMysqlAttributes(payload: Uint8Array): number {
   return fields.at;
 }
 
-/** The values with which a payload runs a prepared statement, as literals. A bulk has those of all its rows. */
+/** The values with which a payload runs a prepared statement, as literals. MariaDB's bulk command has those of all its rows. */
 export function readMysqlParameters(
   payload: Uint8Array,
   prepared: MysqlPrepared,
@@ -51,23 +59,29 @@ export function readMysqlParameters(
   return readValues(fields, count, hasAttributes, prepared).slice(0, parameterCount);
 }
 
-/** See `MysqlRequest.binding`. It has no attributes. Call it after `readMysqlParameters`, which notes the types. */
+/**
+ * Builds the end of a COM_STMT_EXECUTE with the same values, so that the leader can repeat a read: always with types, and without
+ * attributes. Null if the payload does not have all values. Call it after `readMysqlParameters`, which records the types.
+ */
 export function copyMysqlBinding(
   payload: Uint8Array,
-  { parameterCount, types: known, longData }: MysqlPrepared,
+  { parameterCount, types: knownTypes, longData }: MysqlPrepared,
   hasAttributes: boolean,
 ): Uint8Array | null {
   const binding = new ByteBuffer();
   if (parameterCount === 0) return binding.take();
-  if (payload[0] !== mysqlCommands.execute || longData.size > 0 || known.length < parameterCount) return null;
+  if (payload[0] !== mysqlCommands.execute || longData.size > 0 || knownTypes.length < parameterCount)
+    return null;
   const fields = new MysqlFields(payload, 10);
+
   const count = Math.min(0xffff, hasAttributes ? fields.readLength() : parameterCount);
   const nulls = fields.readBytes(Math.ceil(count / 8));
   if (fields.readInt(1) === 1) readTypes(fields, count, hasAttributes);
+
   binding.add(nulls.subarray(0, Math.ceil(parameterCount / 8)));
   binding.add(Uint8Array.of(1));
   const from = fields.at;
-  for (const [i, type] of known.slice(0, parameterCount).entries()) {
+  for (const [i, type] of knownTypes.slice(0, parameterCount).entries()) {
     binding.add(Uint8Array.of(type, type >> 8));
     if (!isNull(nulls, i)) fields.readBytes(measureMysqlValue(type));
   }
@@ -99,6 +113,7 @@ function readValues(
   });
 }
 
+/** The flag 0x80 says that types follow. Before each value is an indicator: 0 for a value, 1 for NULL. */
 function readBulk(fields: MysqlFields, prepared: MysqlPrepared): readonly string[] {
   if (fields.readInt(2) & 0x80) prepared.types = readTypes(fields, prepared.parameterCount, false);
   const values: string[] = [];

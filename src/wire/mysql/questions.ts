@@ -1,3 +1,9 @@
+/**
+ * The *questions*: hidden queries that the proxy injects into a client's MySQL session, so that it can predict and confirm
+ * commits. Before the first statement under a trap, it reads `sql_mode` and `binlog_format`, switches on the reports of
+ * GTIDs, and loads the catalog of tables, triggers and routines. After a change of the schema on any connection, it loads
+ * the catalog again.
+ */
 import { MysqlCatalog, mysqlCatalogQuestions, mysqlGrantsQuestion } from './catalog.ts';
 import type { MysqlExchange, MysqlSteps } from './exchange.ts';
 import { unnumberedMysqlError } from './request.ts';
@@ -13,10 +19,7 @@ const trackers = {
   mysql: { variable: 'session_track_gtids', isOn: /GTID/, value: (): string => 'OWN_GTID' },
 };
 
-/**
- * Asks for the settings and the catalog if they may be out of date, and if the client cannot notice. Inside a transaction, a
- * question could take the snapshot too early, so it waits for the commit.
- */
+/** Asks for the settings and the catalog if they may be out of date, and if the client cannot notice. */
 export function* askBeforeMysqlStatement(exchange: MysqlExchange, statement: MysqlStatement): MysqlSteps {
   const { session } = exchange;
   const { isInTransaction, clock } = session;
@@ -24,8 +27,14 @@ export function* askBeforeMysqlStatement(exchange: MysqlExchange, statement: Mys
     session.catalogAt !== clock.changes && (isInTransaction || statement.kind !== 'schema');
   const needsSettings = session.settings === null && !isInTransaction;
   if (!needsCatalog && !needsSettings) return;
-  if (isInTransaction ? !session.wouldCommit(statement) : session.awaitsTransaction) return;
+
+  // Inside a transaction, a question could take the snapshot too early, so it waits for the commit.
+  if (isInTransaction && !session.wouldCommit(statement)) return;
+  // It would use up a SET TRANSACTION, which applies only to the next transaction.
+  if (!isInTransaction && session.awaitsTransaction) return;
+  // It would replace the warnings or the ROW_COUNT() that this statement reads.
   if (readsMysqlDiagnostics(statement.wording.pattern)) return;
+
   if (needsSettings) yield* askForSettings(exchange);
   if (needsCatalog) yield* askForCatalog(exchange);
   // Without autocommit, a question begins a transaction.
@@ -40,6 +49,8 @@ function* askForSettings(exchange: MysqlExchange): MysqlSteps {
   if (tracked === undefined) return;
   session.hasAnsiQuotes = sqlMode.includes('ANSI_QUOTES');
   session.settings = { logsRows: logFormat === 'ROW' };
+
+  // If the client has not asked for GTIDs itself, the proxy does, and takes them out of the replies.
   if (!session.handshake.serverTracks || isOn.test(tracked)) return;
   session.hidesGtids = true;
   yield* exchange.ask(`SET SESSION ${variable} = ${value(tracked)}`);
@@ -48,11 +59,9 @@ function* askForSettings(exchange: MysqlExchange): MysqlSteps {
 function* askForCatalog(exchange: MysqlExchange): MysqlSteps {
   const { session } = exchange;
   const { changes } = session.clock;
-  const answers = [];
-  for (const question of [
-    ...mysqlCatalogQuestions,
-    ...(session.handshake.isMaria ? [] : [mysqlGrantsQuestion]),
-  ]) {
+  const questions = [...mysqlCatalogQuestions, ...(session.handshake.isMaria ? [] : [mysqlGrantsQuestion])];
+  const results = [];
+  for (const question of questions) {
     const { errno, rows } = yield* exchange.ask(question);
     if (errno !== null)
       return exchange.host.noteUnread(
@@ -60,8 +69,8 @@ function* askForCatalog(exchange: MysqlExchange): MysqlSteps {
           ? 'the list of tables, triggers or routines has more than 16 MiB'
           : 'the server refused to list its tables, triggers and routines',
       );
-    answers.push(rows);
+    results.push(rows);
   }
-  session.catalog = new MysqlCatalog(answers.flat());
+  session.catalog = new MysqlCatalog(results.flat());
   session.catalogAt = changes;
 }

@@ -1,3 +1,13 @@
+/**
+ * Matches the packets of a MySQL server to the open requests, and passes, holds or hides each.
+ *
+ * The reply to a query is an OK packet, an error, or a result set, which has these stages:
+ *
+ *     first: the number of columns | definitions: one for each column | eof: an EOF packet | rows: the rows, then an end packet
+ *
+ * With the flag DEPRECATE_EOF, the stage `eof` is missing, and the end is an OK packet that can carry a GTID. The proxy may have
+ * set that flag without the client's knowledge. It then rebuilds the EOF packets, and removes the GTIDs that only it wanted.
+ */
 import { Fifo } from '../../lib/fifo.ts';
 import { readUtf8 } from '../utf8.ts';
 import { fullMysqlPacket, keptMysqlBytes, type MysqlPassage, type MysqlPeer } from './packets.ts';
@@ -15,6 +25,7 @@ import {
 import { unnumberedMysqlError, type MysqlRequest } from './request.ts';
 import type { MysqlSession } from './session.ts';
 
+/** The commands that get no reply. */
 const unanswered: ReadonlySet<number> = new Set([
   commands.quit,
   commands.sendLongData,
@@ -25,7 +36,6 @@ const progressReport = 0xffff;
 const maxHeldBytes = 65_536;
 const maxHiddenBytes = 16 * 2 ** 20;
 
-/** Matches the messages of the server to requests. It gives the client those that it shows, in the client's form. */
 export class MysqlReplies {
   /** The client has to send a file for LOAD DATA LOCAL. */
   wantsFile = false;
@@ -35,12 +45,13 @@ export class MysqlReplies {
   readonly #session: MysqlSession;
   readonly #client: MysqlPeer;
   #stage: 'first' | 'definitions' | 'eof' | 'rows' = 'first';
-  /** The numbers of the definitions that are still to come: of parameters, and of columns. */
+  /** How many definitions are still to come in each group. The reply to a PREPARE has two groups: parameters, then columns. */
   #groups: number[] = [];
   #rows = 0;
+  /** The packets that wait for `release`. A reply with the view `held` stays here until traps and checks have decided. */
   #held: Uint8Array[] = [];
   #heldBytes = 0;
-  /** An EOF packet behind the columns that the server has left out. Only the end of the result tells its status. */
+  /** The EOF packet that the proxy has added behind the columns. Only the end of the result tells its status. */
   #addedEof: Uint8Array | null = null;
 
   constructor(session: MysqlSession, client: MysqlPeer) {
@@ -60,7 +71,10 @@ export class MysqlReplies {
     return request;
   }
 
-  /** For a message that is not `raw`, and has this length. */
+  /**
+   * A short packet is `gathered` (buffered, so that it can be held and converted). A long one is `streamed` to the client
+   * at once.
+   */
   choosePassage(length: number): MysqlPassage {
     if (this.current?.view === 'hidden') return 'dropped';
     if (length <= Math.max(keptMysqlBytes, this.current?.answer?.room ?? 0)) return 'gathered';
@@ -68,13 +82,14 @@ export class MysqlReplies {
     return 'streamed';
   }
 
-  /** False if the message fits no answer. */
+  /** False if the message fits no reply. */
   read(payload: Uint8Array, length: number, passage: MysqlPassage): boolean {
     const request = this.current;
     const type = payload[0];
     if (passage === 'gathered') this.#hold(payload);
     // The server says why it closes an idle connection.
     if (request === undefined) return type === mysqlReplies.error;
+
     if (type === mysqlReplies.error && length < fullMysqlPacket) {
       const errno = new MysqlFields(payload, 1).readInt(2);
       if (errno === progressReport) this.release();
@@ -85,6 +100,7 @@ export class MysqlReplies {
       this.#endDefinitions(request);
     } else if (this.#stage === 'eof') {
       const eof = this.#convert(request, readMysqlEof(payload), passage, true);
+      // With a cursor, the reply ends behind the columns, and the client fetches the rows later.
       if (request.opensCursor && eof.status & mysqlStatus.cursorExists) this.#endResult(request, eof);
       else this.#endGroup(request);
     } else if (type === mysqlReplies.end && length < fullMysqlPacket)
@@ -111,33 +127,35 @@ export class MysqlReplies {
     this.#heldBytes += payload.length + 64;
   }
 
+  /** Prepares for the reply to the oldest request that gets one. */
   #begin(): void {
-    for (
-      let next;
-      (next = this.current) !== undefined && unanswered.has(next.command);
-      this.#requests.shift()
-    ) {
+    for (let next = this.current; next !== undefined && unanswered.has(next.command); next = this.current) {
       this.#session.noteUnanswered(next);
       this.requestBytes -= next.bytes;
+      this.#requests.shift();
     }
     const command = this.current?.command;
     this.#stage = command === commands.fetch || command === commands.listFields ? 'rows' : 'first';
     this.#rows = 0;
   }
 
+  /** The first packet of a reply. Unless it is one of the special cases, it has the number of columns of a result set. */
   #readFirst(request: MysqlRequest, payload: Uint8Array, passage: MysqlPassage): boolean {
     const { command } = request;
     const type = payload[0];
     if (command === commands.connect || command === commands.statistics) this.#finish(request);
     else if (command === commands.prepare) {
       const fields = new MysqlFields(payload, 1);
-      const [id, columns, parameters] = [fields.readInt(4), fields.readInt(2), fields.readInt(2)];
+      const id = fields.readInt(4);
+      const columns = fields.readInt(2);
+      const parameters = fields.readInt(2);
       this.#session.notePrepared(request, id, parameters);
-      // Only MySQL has this byte.
+      // Only MySQL has this byte, which says whether the definitions follow.
       this.#groups = payload[12] === 0 ? [] : [parameters, columns].filter((count) => count > 0);
       this.#beginGroup(request);
     } else if (type === mysqlReplies.ok)
       this.#endResult(request, this.#convert(request, readMysqlOk(payload), passage, false));
+    // The authentication goes on, and the client must see the server's challenge.
     else if (command === commands.logIn || command === commands.changeUser) this.release();
     else if (type === mysqlReplies.end) this.#readEnd(request, payload, passage);
     else if (type === mysqlReplies.fileRequest) {
@@ -146,10 +164,10 @@ export class MysqlReplies {
     } else {
       const fields = new MysqlFields(payload);
       const columns = fields.readLength();
-      const skips = this.#session.handshake.maySkipColumns && fields.readInt(1) === 0;
+      const omitsDefinitions = this.#session.handshake.maySkipColumns && fields.readInt(1) === 0;
       if (fields.at !== payload.length) return false;
       if (request.answer !== undefined) request.answer.width = columns;
-      this.#groups = [skips ? 0 : columns];
+      this.#groups = [omitsDefinitions ? 0 : columns];
       this.#beginGroup(request);
     }
     return true;
@@ -190,7 +208,7 @@ export class MysqlReplies {
     request.rows.push(row);
   }
 
-  /** The last message of an answer never comes here, so it still waits for its verdict. */
+  /** A long result leaves in parts. The last packet of a reply never comes here, so a trap can still take it. */
   #limitHeld(): void {
     if (this.#heldBytes > maxHeldBytes) this.release();
   }
@@ -216,9 +234,9 @@ export class MysqlReplies {
       ({ gtid }) => handshake.clientTracks && (gtid === null || !hidesGtids),
     );
     // MySQL may set the flag although its tracker of GTIDs has nothing to report.
-    const hidesAll =
+    const hidesStateChange =
       trackers.length === 0 && (hidesGtids || handshake.serverTracks !== handshake.clientTracks);
-    const status = request.showStatus(ok.status) & ~(hidesAll ? mysqlStatus.stateChanged : 0);
+    const status = request.showStatus(ok.status) & ~(hidesStateChange ? mysqlStatus.stateChanged : 0);
     if (asEof) this.#held[this.#held.length - 1] = buildMysqlEof({ ...ok, status });
     else if (status !== ok.status || trackers.length < ok.trackers.length)
       this.#held[this.#held.length - 1] = buildMysqlOk({ ...ok, status, trackers });

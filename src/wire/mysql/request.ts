@@ -1,13 +1,18 @@
+/**
+ * One command to a MySQL server, of the client or of the proxy itself, and what is known of its reply so far. The proxy
+ * fills in the fields as the packets arrive: after a successful INSERT, `isDone` and `hasMatched` are true, and `gtid` may
+ * name its commit.
+ */
 import { mysqlCommands as commands } from './protocol.ts';
 import type { MysqlAnswerNotes } from './reads/answer.ts';
 import type { MysqlStatement } from './statement.ts';
 
 /**
- * What becomes of an answer.
+ * What becomes of the reply.
  * - `raw`: it passes at once and unchanged.
- * - `shown`: the client gets it in the form that it has asked for.
- * - `held`: the same, but its end waits for the steps.
- * - `hidden`: only the reader gets it.
+ * - `shown`: the client gets it, converted to the format that the client has negotiated.
+ * - `held`: the same, but its end waits until traps and checks have decided.
+ * - `hidden`: only the proxy gets it.
  */
 export type MysqlView = 'raw' | 'shown' | 'held' | 'hidden';
 
@@ -16,21 +21,20 @@ export const unnumberedMysqlError = 0;
 
 const noBinding = new Uint8Array(0);
 
-/** A command, and what the server has answered so far. */
 export class MysqlRequest {
   readonly command: number;
-  /** The first bytes of a long one. */
+  /** Only the first bytes, if the command is long. */
   readonly payload: Uint8Array;
   readonly view: MysqlView;
-  /** Those that the server has not finished; undefined until somebody needs them. */
+  /** Its statements that the server has not finished; undefined until they are needed. */
   statements: MysqlStatement[] | undefined;
-  /** Only in a trace or a check: the values of a prepared statement, as literals. */
+  /** The values of a prepared statement, as literals. Only `sweep` and the check for stale reads fill this. */
   parameters: readonly string[] = [];
-  /** Only in a check: the same with their types, as the end of a command. Null if some have come in other messages. */
+  /** The same in binary, with their types, so that the leader can repeat a read. Null if some came in other messages. */
   binding: Uint8Array | null = noBinding;
   /** Present if the check for stale reads needs the rows. */
   answer: MysqlAnswerNotes | undefined;
-  /** Flags of the status that the client gets in any case, and never. */
+  /** Status flags that are set, and cleared, in the client's copy of the reply. */
   addedStatus = 0;
   hiddenStatus = 0;
   isDone = false;

@@ -1,3 +1,11 @@
+/**
+ * Tracks the state that a MySQL server has for one session, from the messages of both sides: status flags, the open
+ * transaction, prepared statements, temporary tables and settings. It changes no message.
+ *
+ * The proxy needs this state to predict commits. For example, after `begin` and an INSERT, `transaction` has the INSERT,
+ * and `wouldCommit` is true for `commit`, but also for `create table`, which commits implicitly. The patterns here match a
+ * statement's `outline`: its start in lower case, with single spaces and without comments.
+ */
 import { findMysqlGrammar } from '../../lib/sql/mysql.ts';
 import { listWords } from '../../lib/sql/split.ts';
 import { readLatin1 } from '../latin1.ts';
@@ -24,8 +32,9 @@ export const mysqlSyntaxError = 1064;
 const lastPrepared = 0xffff_ffff;
 const maxPreparedBytes = 32 * 2 ** 20;
 const maxTemporaryTables = 1000;
+/** `set autocommit = 1` for the session, but not for `@autocommit` or `global autocommit`. */
+const enablesAutocommit = /^set\b.*(?<![^@]@|global.|\w)autocommit ?:?= ?'?(?:1|on|true|default)\b/;
 
-/** Follows the state of a session at the server from the messages of both sides. It changes none of them. */
 export class MysqlSession {
   readonly handshake = new MysqlHandshake();
   readonly clock: MysqlSchemaClock;
@@ -33,15 +42,15 @@ export class MysqlSession {
   status: number = mysqlStatus.autocommit;
   transaction = new MysqlTransaction();
   catalog = new MysqlCatalog();
-  /** The count of the clock for which the catalog is right; null if it may be out of date. */
+  /** The value of `clock.changes` when the catalog was loaded; null if it may be out of date. */
   catalogAt: number | null = null;
-  /** Null until the reader has asked, and after the client may have changed them. */
+  /** Null until the proxy has asked, and after the client may have changed them. */
   settings: { readonly logsRows: boolean } | null = null;
   hasAnsiQuotes = false;
-  /** The server reports GTIDs only because the reader has asked for them. */
+  /** The server reports GTIDs only because the proxy has asked for them. */
   hidesGtids = false;
   hasLockedTables = false;
-  /** SET TRANSACTION has chosen the manner of the next transaction, which a question could use up. */
+  /** SET TRANSACTION has configured the next transaction, so a query of the proxy must not begin one. */
   awaitsTransaction = false;
   readonly temporaryTables = new Set<string>();
   readonly #prepared = new Map<number, MysqlPrepared>();
@@ -72,10 +81,7 @@ export class MysqlSession {
   wouldCommit({ kind, outline }: MysqlStatement): boolean {
     if (kind === 'commit' || kind === 'commit-write' || kind === 'schema') return true;
     if (outline.startsWith('unlock ')) return this.hasLockedTables;
-    return (
-      (this.status & mysqlStatus.autocommit) === 0 &&
-      /^set\b.*(?<![^@]@|global.|\w)autocommit ?:?= ?'?(?:1|on|true|default)\b/.test(outline)
-    );
+    return (this.status & mysqlStatus.autocommit) === 0 && enablesAutocommit.test(outline);
   }
 
   /** The index at which the SQL of a COM_QUERY begins. */
@@ -88,7 +94,7 @@ export class MysqlSession {
     return this.#prepared.get(this.#readId(payload));
   }
 
-  /** The reader keeps no text for some prepared statements. */
+  /** The limit of memory was exceeded, so later prepared statements are unknown. */
   get hasForgotten(): boolean {
     return this.#preparedBytes > maxPreparedBytes;
   }
@@ -102,6 +108,7 @@ export class MysqlSession {
     this.#preparedBytes += statement.size + (sql?.length ?? 0);
   }
 
+  /** For a command that gets no reply. */
   noteUnanswered({ command, payload }: MysqlRequest): void {
     const prepared = this.findPrepared(payload);
     if (prepared === undefined) return;
@@ -188,7 +195,7 @@ export class MysqlSession {
   }
 
   #followStatement(statement: MysqlStatement, { hasMatched: matched, parameters }: MysqlRequest): void {
-    const { kind, outline, lexing } = statement;
+    const { kind, outline } = statement;
     if (kind === 'rollback' || this.wouldCommit(statement)) this.#endTransaction();
     if (outline.startsWith('set')) this.#followSet(outline);
     else this.awaitsTransaction = false;
@@ -197,22 +204,29 @@ export class MysqlSession {
     else if (kind === 'savepoint') this.transaction.followSavepoint(outline);
     else if (/^(?:lock table|unlock|begin|start transaction)/.test(outline))
       this.hasLockedTables = outline.startsWith('lock');
-    else if (/^use\b/.test(outline)) {
-      const name = statement.sql.slice(0, 1000);
-      const [, word = ''] = listWords(name, lexing.grammar, 2);
-      // `listWords` keeps the case only of a name in backticks.
-      const at = name.toLowerCase().lastIndexOf(word.toLowerCase());
-      this.handshake.database = name.slice(at, at + word.length).replace(/^[`"](.*).$/, '$1');
-    } else if (kind === 'temporary' || /^drop tables?\b/.test(outline))
-      for (const name of findTemporaryTables(statement))
-        if (outline.startsWith('drop')) this.temporaryTables.delete(name);
-        else if (this.temporaryTables.size < maxTemporaryTables) this.temporaryTables.add(name);
+    else if (/^use\b/.test(outline)) this.#followUse(statement);
+    else if (kind === 'temporary' || /^drop tables?\b/.test(outline)) this.#followTemporaryTables(statement);
     if (kind === 'schema') this.clock.changes += 1;
+  }
+
+  #followUse({ sql, lexing }: MysqlStatement): void {
+    const text = sql.slice(0, 1000);
+    const [, word = ''] = listWords(text, lexing.grammar, 2);
+    // `listWords` keeps the case only of a name in backticks, so the name is taken from the text.
+    const at = text.toLowerCase().lastIndexOf(word.toLowerCase());
+    this.handshake.database = text.slice(at, at + word.length).replace(/^[`"](.*).$/, '$1');
+  }
+
+  #followTemporaryTables(statement: MysqlStatement): void {
+    for (const name of findTemporaryTables(statement)) {
+      if (statement.outline.startsWith('drop')) this.temporaryTables.delete(name);
+      else if (this.temporaryTables.size < maxTemporaryTables) this.temporaryTables.add(name);
+    }
   }
 
   #followSet(outline: string): void {
     this.awaitsTransaction ||= /^set transaction\b|@@(?:tx|transaction)_\w+ ?:?=/.test(outline);
-    // The next statement is read before the question for the settings.
+    // The next statement is parsed before the proxy can ask for the settings again, so ANSI_QUOTES is taken from this text.
     const [, sqlMode] = /(?:^set|,|session|local)[ .@]*sql_mode ?:?= ?'([^']*)'/.exec(outline) ?? [];
     if (sqlMode !== undefined) this.hasAnsiQuotes = sqlMode.includes('ansi');
     if (/session_track|sql_mode|binlog_format/.test(outline)) this.settings = null;
@@ -224,7 +238,10 @@ export class MysqlSession {
   }
 }
 
-/** As on PostgreSQL, a row counts as written also if it keeps its values. Then only the text of the reply has it. */
+/**
+ * Whether a write has found a row. As on PostgreSQL, a row counts even if its values stay the same. `affected` may then be
+ * 0, and only the text of the reply tells: `Rows matched: 1  Changed: 0`.
+ */
 function hasMatched(statement: MysqlStatement, { affected, info }: MysqlOk, rows: number | null): boolean {
   if (affected > 0 || rows !== null) return (rows ?? affected) > 0;
   const [found] = /\d+/.exec(readLatin1(info)) ?? [];

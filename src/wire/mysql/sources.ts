@@ -1,40 +1,51 @@
+/**
+ * Finds the tables that a MySQL statement may read, through views and routines at any depth. If the view `report` selects from
+ * `orders`, then `select * from report` has the table `orders`. Every word is looked up in the catalog, so it may find too many.
+ */
 import { mysqlGrammar } from '../../lib/sql/mysql.ts';
 import { isWholeBody, type MysqlCatalog } from './catalog.ts';
 import { dynamicMysql, listNameUses, type MysqlName } from './names.ts';
 import { hasUnclearStrings, stripMysqlSql } from './statement.ts';
 
-/** What a read may use, at any depth. This goes by names, so it may have too much. */
 interface MysqlSources {
   readonly tables: (MysqlName & { readonly hasTransactions: boolean })[];
-  /** The statement, and then its views and routines, as `stripMysqlSql` gives them. */
+  /** The SQL of the statement, and then of its views and routines, without comments and with empty strings. */
   readonly codes: string[];
   /** False if some code is hidden, cut or built at run time. */
   isComplete: boolean;
-  /** See `ReplicaRead.unfollowed`. */
+  /** Not null if it reads data that change without a commit, such as a sequence: a clause that says so. */
   unfollowed: string | null;
 }
 
-/** `code` is as `stripMysqlSql` gives it. */
+/** `code` is the statement without comments and with empty strings. */
 export function findMysqlSources(catalog: MysqlCatalog, code: string, database: string): MysqlSources {
   const sources: MysqlSources = { tables: [], codes: [], isComplete: true, unfollowed: null };
-  const seen = new Set<unknown>([undefined]);
-  const isNew = <T>(one: T | undefined): one is T => !seen.has(one) && seen.add(one).has(one);
-  const visit = (text: string, home: string): void => {
+  const visited = new Set<object>();
+
+  const visit = (text: string, defaultDatabase: string): void => {
     sources.codes.push(text);
     sources.isComplete &&= !dynamicMysql.test(text);
-    for (const name of listNameUses(text, home)) {
-      const [table, body] = [catalog.findTable(name), catalog.findBody(name)];
-      if (table?.isView === false && isNew(table)) sources.tables.push(table);
+    for (const name of listNameUses(text, defaultDatabase)) {
+      const table = catalog.findTable(name);
+      if (table?.isView === false && !visited.has(table)) {
+        visited.add(table);
+        sources.tables.push(table);
+      }
       sources.unfollowed ??= catalog.explainUnfollowed(name);
       sources.isComplete &&= !catalog.mayBeOfPackage(name);
-      if (!isNew(body)) continue;
+
+      const body = catalog.findBody(name);
+      if (body === undefined || visited.has(body)) continue;
+      visited.add(body);
       sources.isComplete &&= isWholeBody(body);
+      // If it is unclear where the strings end, they stay, so that no name is lost.
       body.code ??= hasUnclearStrings(body.sql)
         ? body.sql.replaceAll(/[\s"]+/g, ' ')
         : stripMysqlSql(body.sql, mysqlGrammar);
       visit(body.code, body.database);
     }
   };
+
   visit(code, database);
   return sources;
 }

@@ -1,3 +1,7 @@
+/**
+ * Splits a MySQL query into statements, and classifies each by its first words, so that the proxy can predict commits.
+ * `ROLLBACK  TO a` has the *outline* `rollback to a` (lower case, single spaces, no comments), and so the kind `savepoint`.
+ */
 import { SqlLexer } from '../../lib/sql/lexer.ts';
 import { mysqlGrammar } from '../../lib/sql/mysql.ts';
 import { outlineSql, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
@@ -14,7 +18,7 @@ import { unknownWording, wordTokens, type Wording, type WordingDialect } from '.
  */
 export type MysqlStatementKind = (typeof kinds)[number][0] | 'other';
 
-/** The first row that fits an outline counts. */
+/** The first entry that matches an outline counts. */
 const kinds = [
   ['write', /^(?:insert|update|delete|replace|load (?:data|xml))\b|^with\b.*\) ?(?:update|delete)\b/],
   ['schema', /^set (?:password|default role)\b/],
@@ -41,12 +45,12 @@ export interface MysqlLexing {
 }
 
 const keptBytes = 16_384;
-/** These need no lexer, which is what keeps an unarmed connection fast. */
+/** These need no lexer, which keeps a connection fast while no trap is armed. */
 const plainStart = /^(?:select|insert|update|delete)(?= )/i;
 
 export class MysqlStatement {
   readonly kind: MysqlStatementKind;
-  /** Its start as `outlineSql` gives it, or only its first word. */
+  /** For a plain SELECT, INSERT, UPDATE or DELETE, this is only the first word. */
   readonly outline: string;
   readonly lexing: MysqlLexing;
   readonly #bytes: Uint8Array | null;
@@ -58,14 +62,18 @@ export class MysqlStatement {
     this.lexing = lexing;
     // One more byte shows that the text is cut.
     this.#bytes = bytes?.slice(0, Math.min(findEnd(bytes), keptBytes + 1)) ?? null;
-    this.outline =
-      bytes === null
-        ? 'execute'
-        : (plainStart.exec(readLatin1(bytes, 0, Math.min(7, bytes.length)))?.[0].toLowerCase() ??
-          outlineSql(this.sql, lexing.grammar, keptBytes).replace(/^set statement .*? for /, ''));
+    this.outline = bytes === null ? 'execute' : this.#readOutline(bytes);
     this.kind = kind ?? kinds.find(([, start]) => start.test(this.outline))?.[0] ?? 'other';
   }
 
+  #readOutline(bytes: Uint8Array): string {
+    const plain = plainStart.exec(readLatin1(bytes, 0, Math.min(7, bytes.length)));
+    if (plain !== null) return plain[0].toLowerCase();
+    // MariaDB's `SET STATEMENT … FOR x` has the kind of x.
+    return outlineSql(this.sql, this.lexing.grammar, keptBytes).replace(/^set statement .*? for /, '');
+  }
+
+  /** An estimate of its memory. */
   get size(): number {
     return 256 + 2 * (this.#bytes?.length ?? 0);
   }
@@ -75,12 +83,13 @@ export class MysqlStatement {
     return this.#bytes === null ? '' : readUtf8(this.#bytes);
   }
 
+  /** Its text for users, and its pattern without values. */
   get wording(): Wording {
     if (this.#bytes === null) return unknownWording;
     return (this.#wording ??= wordMysqlStatement(this.sql, this.lexing, this.#bytes.length > keptBytes));
   }
 
-  /** It keeps only the start of a long text, so the first call should pass the `whole` one. */
+  /** What it does to which tables, for `sweep`. The result is cached, so the first call should pass the `whole` text. */
   trace(whole?: Uint8Array): TracedStatement {
     const bytes = whole ?? this.#bytes;
     const isCut = bytes === null || bytes.length > (whole === undefined ? keptBytes : maxTracedBytes);
@@ -101,7 +110,9 @@ export function wordMysqlStatement(
   return wordTokens(splitMysqlTokens(sql, lexing.grammar), defineMysqlDialect(lexing), isCut, maxLength);
 }
 
-/** Such a statement reads what the last one has left, and a question before it would replace that. `code` has no strings. */
+/**
+ * Whether it reads the warnings or counts of the last statement, which a query of the proxy would replace. `code` has no strings.
+ */
 export function readsMysqlDiagnostics(code: string): boolean {
   return /\b(?:row_count|found_rows) ?\(|@@(?:\w+\.)?(?:warning|error)_count\b|\b(?:show (?:warnings|errors|count)|get (?:\w+ )?diagnostics)\b/i.test(
     code,
@@ -120,7 +131,10 @@ function isSpace(token: string): boolean {
   return /^(?:[ \t-\r#]|--|\/\*|\*\/)/.test(token);
 }
 
-/** True if it has a backslash, a string without an end, or a word just behind a string. A lost escape leaves one of them. */
+/**
+ * MySQL lists stored code without the escapes of its strings. This finds the traces that a lost escape leaves: a backslash
+ * in a string, a string without an end, or a word just behind a string.
+ */
 export function hasUnclearStrings(sql: string): boolean {
   for (const lexer = new SqlLexer(sql, mysqlGrammar.lexicon); lexer.next();)
     if (
@@ -140,7 +154,7 @@ export function stripMysqlSql(sql: string, grammar: SqlGrammar): string {
   return kept.join('');
 }
 
-/** For the lexer, the dot of a number is a sign. */
+/** The lexer would split `1.5` at its dot, so numbers are matched here. */
 const number = /\d+(?:\.\d*)?(?:e[+-]?\d+)?(?![\w$\x80-\uFFFF])/iy;
 
 export function* splitMysqlTokens(sql: string, { lexicon }: SqlGrammar): Generator<string> {

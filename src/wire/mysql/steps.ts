@@ -1,4 +1,12 @@
-/** The steps for the commands that run SQL. */
+/**
+ * Runs a client's MySQL statements one at a time, and reports each commit, so that a trap can drop its request or its reply.
+ *
+ * A commit is *predicted* from the text, the catalog and the session's state: an INSERT in autocommit is announced before it
+ * is sent, and counts if it has found a row. That needs no flag of the client, so a connection may be older than the trap,
+ * and `lose-request` counts the same commits as `lose-reply`. The GTID in a reply reveals a commit that was not predicted.
+ *
+ * The functions are generators (*steps*): each `yield*` waits for the server.
+ */
 import type { Commit } from '../../model/commit.ts';
 import { ByteBuffer } from '../buffers.ts';
 import type { ConversationHost } from '../conversation.ts';
@@ -25,6 +33,20 @@ const refusals: ReadonlySet<number | null> = new Set([mysqlSyntaxError, 1243, 12
 
 type StartSteps = (exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array) => MysqlSteps;
 
+/** A statement, and what was known before it ran. */
+interface Prediction {
+  readonly run: MysqlRun;
+  /** The session's transaction before the statement. */
+  readonly transaction: MysqlTransaction;
+  readonly wasInAutocommit: boolean;
+  /** It may commit that transaction, as COMMIT, DDL and some procedures do. */
+  readonly endsTransaction: boolean;
+  /** It may write, and that write would commit at once. */
+  readonly commitsItself: boolean;
+  /** It could run inside a hidden transaction. That is impossible for CALL, for MyISAM, and under LOCK TABLES. */
+  readonly canTry: boolean;
+}
+
 /** Null if the command needs no steps. */
 export function chooseMysqlSteps(
   { command, runsSql }: MysqlRequest,
@@ -35,7 +57,7 @@ export function chooseMysqlSteps(
   return command === mysqlCommands.query ? passQuery : passExecute;
 }
 
-/** A read can fail at its preparation. */
+/** Only the check for stale reads (`probe`) looks at a PREPARE, because a read can already fail there. */
 function passPrepare(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array): MysqlSteps {
   const request = new MysqlRequest(payload, 'held');
   const statement = new MysqlStatement(payload.subarray(1), exchange.session.lexing);
@@ -50,34 +72,39 @@ function* passQuery(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uin
   const parts = session.handshake.allowsMultiStatements
     ? splitMysqlQuery(sql, () => session.lexing.grammar)
     : [{ from: 0, to: sql.length, isLast: true }];
-  const build = (from: number, to: number): MysqlRequest => {
+  const buildRequest = (from: number, to: number): MysqlRequest => {
     if (to - from === sql.length) return new MysqlRequest(payload, 'held');
     const part = new ByteBuffer();
     part.add(payload, 0, start);
     part.add(sql, from, to);
     return new MysqlRequest(part.take(), 'held');
   };
+
   for (const { from, to, isLast } of parts) {
     const statement = new MysqlStatement(sql.subarray(from, to), session.lexing);
     // The statement caches its description, and only this request has its whole text.
     if (exchange.host.trace !== undefined) statement.trace(sql.subarray(from, to));
+
+    // If a hidden COMMIT has cleared the warnings, the client gets the saved ones.
     const saved = exchange.savedWarnings;
     if (saved !== null && isLast && statement.outline === 'show warnings') {
       for (const message of saved) exchange.client.send(message);
       return;
     }
-    const request = build(from, to);
+
+    const request = buildRequest(from, to);
     if (!isLast) request.addedStatus = mysqlStatus.moreResults;
     yield* passStatement(exchange, probe, request, statement);
+
     const isUnparsed =
       request.errno === emptyQueryError || (request.errno === mysqlSyntaxError && statement.kind !== 'call');
     if (isUnparsed && !isLast) {
-      // The server's message quotes the rest of the query. And if the cut was wrong, the whole rest is right.
+      // The whole rest goes out again: the split may have been wrong, and the server's error message quotes the rest.
       replies.takeHeld();
       return yield* passStatement(
         exchange,
         probe,
-        build(from, sql.length),
+        buildRequest(from, sql.length),
         new MysqlStatement(sql.subarray(from), session.lexing, 'call'),
       );
     }
@@ -121,66 +148,110 @@ function* runStatement(
   statement: MysqlStatement,
 ): MysqlSteps {
   const { session, host } = exchange;
-  const { transaction, isInAutocommit, hasLockedTables } = session;
+  const { transaction, isInAutocommit: wasInAutocommit, hasLockedTables } = session;
   const { kind } = statement;
-  const findEffect = (one: MysqlStatement): MysqlEffect | null => findMysqlEffect(session, one);
-  const describe = (parts: Pick<MysqlCommitParts, 'transaction' | 'last' | 'isCertain'>): Commit | null =>
-    describeMysqlCommit({ ...parts, findEffect, isTraced: host.trace !== undefined });
-  const effect = findEffect(statement);
+  const effect = findMysqlEffect(session, statement);
   const run: MysqlRun = { statement, hasMatched: true, parameters: request.parameters };
-  const ends = session.wouldCommit(statement) || effect?.mayCommit === true;
-  const last = effect !== null && (ends || isInAutocommit || effect.cannotRollBack) ? run : null;
-  const commit = ends || last !== null ? describe({ transaction: ends ? transaction : null, last }) : null;
+  const endsTransaction = session.wouldCommit(statement) || effect?.mayCommit === true;
+  const commitsItself = effect !== null && (endsTransaction || wasInAutocommit || effect.cannotRollBack);
   const canTry =
     (kind === 'read' || kind === 'write') && effect?.cannotRollBack === false && !hasLockedTables;
+  const prediction = { run, transaction, wasInAutocommit, endsTransaction, commitsItself, canTry };
+  const commit =
+    endsTransaction || commitsItself
+      ? describeCommit(exchange, {
+          transaction: endsTransaction ? transaction : null,
+          last: commitsItself ? run : null,
+        })
+      : null;
   request.statements = [statement];
   noteHiddenWrite(exchange, statement, effect);
 
   if (commit !== null && host.wouldLoseRequest(commit)) {
     if (canTry) return yield* tryInTransaction(exchange, request, effect, commit);
-    if (transaction.runs.some((one) => one.hasMatched && findEffect(one.statement)?.cannotRollBack))
+    const cannotRollBack = transaction.runs.some(
+      (ran) => ran.hasMatched && findMysqlEffect(session, ran.statement)?.cannotRollBack,
+    );
+    if (cannotRollBack)
       host.noteUnread('a transaction has written to a table that cannot roll back, such as one of MyISAM');
   }
+
   if (commit !== null) yield* exchange.beginCommit(commit);
   host.trace?.({ type: 'sent', statement: traceMysqlStatement(statement, effect) });
   const { errno, gtid } = yield* exchange.run(request);
-  if (errno !== null && (ends || kind === 'call')) yield* exchange.ping();
+  // An error packet does not say whether the transaction is still open.
+  if (errno !== null && (endsTransaction || kind === 'call')) yield* exchange.ping();
   const isOpen = session.isInTransaction && errno === null;
   if (host.trace !== undefined && isOpen && effect !== null && request.hasMatched)
-    session.transaction.spell(run);
+    session.transaction.recordValues(run);
 
-  if (commit !== null) {
-    const hasCommittedEarlier =
-      ends &&
-      (errno === null ||
-        (!session.isInTransaction &&
-          !mysqlRollbackErrors.has(errno) &&
-          !/^(?:xa )?commit/.test(statement.outline))) &&
-      (last === null || describe({ transaction, last: null }) !== null);
-    // What the reader cannot try first counts in any case, so that all traps count alike.
-    const hasWritten =
-      canTry || kind === 'commit-write' ? errno === null && request.hasMatched : !refusals.has(errno);
-    const isReported = gtid !== null && session.settings?.logsRows === true;
-    yield* exchange.settleCommit(hasCommittedEarlier || (last !== null && hasWritten) || isReported, gtid);
-  } else if (kind === 'rollback') {
-    const undone =
-      host.trace && errno === null && !statement.outline.startsWith('xa prepare')
-        ? describe({ transaction, last: null })
-        : null;
-    if (undone) host.trace?.({ type: 'rollback', commit: withoutValues(undone) });
-  } else if (kind !== 'schema' && kind !== 'temporary' && errno === null) {
-    // The statement may have committed although nothing foretold it, as `SET autocommit = @old` does.
-    const isCertain = gtid !== null && isGtidOfWrite(session, statement, transaction);
-    const hasEnded = ends || !session.isInTransaction;
-    const unforeseen =
-      isCertain || (hasEnded && !isInAutocommit)
-        ? describe({ transaction: hasEnded ? transaction : null, last: hasEnded ? null : run, isCertain })
-        : null;
-    if (unforeseen !== null)
-      yield* exchange.reportCommit({ ...unforeseen, ...(gtid !== null && { transaction: gtid }) });
+  if (commit !== null) yield* exchange.settleCommit(hasCommitted(exchange, request, prediction), gtid);
+  else if (errno !== null) return;
+  else if (kind === 'rollback') traceRollback(exchange, prediction);
+  else if (kind !== 'schema' && kind !== 'temporary') {
+    const unpredicted = findUnpredictedCommit(exchange, gtid, prediction);
+    if (unpredicted !== null)
+      yield* exchange.reportCommit({ ...unpredicted, ...(gtid !== null && { transaction: gtid }) });
   }
   if (kind === 'schema' && errno === null)
     host.trace?.({ type: 'schema', commit: describeSchemaChange(statement) });
+}
+
+/** Null if nothing has written. `last` is a statement that commits by itself. */
+function describeCommit(
+  { session, host }: MysqlExchange,
+  parts: Pick<MysqlCommitParts, 'transaction' | 'last' | 'isCertain'>,
+): Commit | null {
+  const findEffect = (statement: MysqlStatement): MysqlEffect | null => findMysqlEffect(session, statement);
+  return describeMysqlCommit({ ...parts, findEffect, isTraced: host.trace !== undefined });
+}
+
+/** Whether a predicted commit has happened. */
+function hasCommitted(exchange: MysqlExchange, request: MysqlRequest, prediction: Prediction): boolean {
+  const { session } = exchange;
+  const { errno, gtid, hasMatched } = request;
+  const { run, transaction, endsTransaction, commitsItself, canTry } = prediction;
+  const { kind, outline } = run.statement;
+
+  // A statement such as DDL commits the open transaction even if it then fails.
+  const isEndedByCommit =
+    endsTransaction &&
+    (errno === null ||
+      (!session.isInTransaction && !mysqlRollbackErrors.has(errno) && !/^(?:xa )?commit/.test(outline)));
+  if (isEndedByCommit && (!commitsItself || describeCommit(exchange, { transaction, last: null }) !== null))
+    return true;
+
+  // `lose-request` takes a statement that it cannot try, whatever its result. So all traps count it even if it fails.
+  const hasWritten = canTry || kind === 'commit-write' ? errno === null && hasMatched : !refusals.has(errno);
+  if (commitsItself && hasWritten) return true;
+
+  return gtid !== null && session.settings?.logsRows === true;
+}
+
+/** A statement can commit although nothing predicted it, as `SET autocommit = @old` does. */
+function findUnpredictedCommit(
+  exchange: MysqlExchange,
+  gtid: string | null,
+  prediction: Prediction,
+): Commit | null {
+  const { session } = exchange;
+  const { run, transaction, wasInAutocommit, endsTransaction } = prediction;
+  const isCertain = gtid !== null && isGtidOfWrite(session, run.statement, transaction);
+  const hasEnded = endsTransaction || !session.isInTransaction;
+  if (!isCertain && (!hasEnded || wasInAutocommit)) return null;
+  return describeCommit(exchange, {
+    transaction: hasEnded ? transaction : null,
+    last: hasEnded ? null : run,
+    isCertain,
+  });
+}
+
+/** The trace that `sweep` records also lists the writes that were rolled back. */
+function traceRollback(exchange: MysqlExchange, { run, transaction }: Prediction): void {
+  const { host } = exchange;
+  if (!host.trace || run.statement.outline.startsWith('xa prepare')) return;
+  const undone = describeCommit(exchange, { transaction, last: null });
+  if (undone !== null) host.trace({ type: 'rollback', commit: withoutValues(undone) });
 }
 
 function describeSchemaChange(statement: MysqlStatement): Commit {
@@ -190,7 +261,7 @@ function describeSchemaChange(statement: MysqlStatement): Commit {
   return { statement: pattern, pattern, statements: [pattern], tables: [], database, writes };
 }
 
-/** The reader looks only at the start of a long text. Without GTIDs, nothing else would show a write in its rest. */
+/** The proxy looks only at the start of a long text. Without GTIDs, nothing else would show a write in its rest. */
 function noteHiddenWrite(
   { session, host }: MysqlExchange,
   statement: MysqlStatement,
@@ -213,7 +284,10 @@ function withoutValues(commit: Commit): Commit {
   return { ...commit, statement: commit.pattern, tables: [] };
 }
 
-/** The server also logs FLUSH, the next values of a sequence, and in a log of statements the writes that find no row. */
+/**
+ * Not every GTID proves a write: FLUSH gets one, as do the next values of a sequence and, in a statement log, writes
+ * without a row.
+ */
 function isGtidOfWrite(
   { settings, catalog }: MysqlSession,
   statement: MysqlStatement,
@@ -228,13 +302,13 @@ function isGtidOfWrite(
     return false;
   return (
     settings?.logsRows === true ||
-    [statement, ...runs.map((run) => run.statement)].every((one) => one.kind !== 'write')
+    [statement, ...runs.map((run) => run.statement)].every((ran) => ran.kind !== 'write')
   );
 }
 
 /**
- * `lose-request` is due, but only the server knows whether the statement writes. So it runs in a transaction that the client
- * does not see.
+ * `lose-request` is due, but only the server knows whether this autocommit statement finds a row. So it runs between a
+ * hidden START TRANSACTION and COMMIT. If it has written, the trap takes the COMMIT.
  */
 function* tryInTransaction(
   exchange: MysqlExchange,
@@ -249,7 +323,8 @@ function* tryInTransaction(
   const { errno, hasMatched, warnings } = yield* exchange.run(request);
   const hasWritten = errno === null && hasMatched;
   if (hasWritten) yield* exchange.beginCommit(commit);
-  const answer = replies.takeHeld();
+
+  const reply = replies.takeHeld();
   // On MySQL, the COMMIT clears the warnings.
   if ((errno !== null || warnings > 0) && !session.handshake.isMaria) {
     const question = exchange.buildQuery('SHOW WARNINGS', 'held');
@@ -257,10 +332,11 @@ function* tryInTransaction(
     yield* exchange.run(question);
     exchange.savedWarnings = replies.takeHeld();
   }
+
   const { error, gtid } = yield* exchange.ask('COMMIT AND NO CHAIN NO RELEASE');
   if (hasWritten) yield* exchange.settleCommit(error === null, gtid);
   else if (gtid !== null && session.settings?.logsRows)
     yield* exchange.reportCommit({ ...commit, transaction: gtid });
   if (error !== null) request.errno ??= unnumberedMysqlError;
-  for (const message of error === null ? answer : [error]) exchange.client.send(message);
+  for (const message of error === null ? reply : [error]) exchange.client.send(message);
 }

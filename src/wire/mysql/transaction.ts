@@ -1,3 +1,9 @@
+/**
+ * Collects the statements of a MySQL transaction, and describes its commit for traps and reports. For `select * from
+ * stock`, `insert into orders …` and `update stock …`, the commit is named by its first write, the INSERT, and has the
+ * tables `orders` and `stock`. Most transactions are never described, so their texts are parsed only on demand, or to bound
+ * the memory of a long one.
+ */
 import { replaceTokens } from '../../lib/sql/split.ts';
 import { SpelledWrites } from '../../statements/commit-values.ts';
 import type { Commit, TracedStatement } from '../../model/commit.ts';
@@ -23,14 +29,14 @@ const limits = {
   parameterChars: 200,
 };
 
-/** The statements of a transaction. Most transactions end without a need for their texts, so it reads them late. */
 export class MysqlTransaction {
   /** It has dropped a run that may have written. */
   isCut = false;
   #runs: (MysqlRun & { readonly number: number })[] = [];
-  /** So many of them are known to be different. */
-  #folded = 0;
+  /** So many of the first runs are known to have no repeats. */
+  #distinct = 0;
   #count = 0;
+  /** For each savepoint, the `number` of the first run after it. */
   readonly #savepoints = new Map<string, number>();
   #spelled: SpelledWrites | null = null;
 
@@ -39,7 +45,7 @@ export class MysqlTransaction {
   }
 
   get runs(): readonly MysqlRun[] {
-    this.#fold();
+    this.#dropRepeats();
     return this.#runs;
   }
 
@@ -49,11 +55,11 @@ export class MysqlTransaction {
 
   add(run: MysqlRun): void {
     this.#runs.push({ ...run, parameters: shortenMysqlParameters(run.parameters), number: this.#count++ });
-    if (this.#runs.length > this.#folded + limits.deferredRuns) this.#fold();
+    if (this.#runs.length > this.#distinct + limits.deferredRuns) this.#dropRepeats();
   }
 
-  /** Only a trace needs the values of each write. */
-  spell(run: MysqlRun): void {
+  /** Records the text of a write with its values. Only the trace that `sweep` records needs them. */
+  recordValues(run: MysqlRun): void {
     (this.#spelled ??= new SpelledWrites()).add(spellRun(run));
   }
 
@@ -62,32 +68,36 @@ export class MysqlTransaction {
     if (outline.startsWith('rollback')) {
       const first = this.#savepoints.get(name) ?? Infinity;
       this.#runs = this.#runs.filter(({ number }) => number < first);
-      this.#folded = Math.min(this.#folded, this.#runs.length);
+      this.#distinct = Math.min(this.#distinct, this.#runs.length);
     } else if (outline.startsWith('release')) this.#savepoints.delete(name);
     else if (this.#savepoints.size < limits.savepoints || this.#savepoints.has(name))
       this.#savepoints.set(name, this.#count);
   }
 
-  /** Keeps the first use of each statement, so a rollback to a savepoint stays exact. */
-  #fold(): void {
-    if (this.#folded === this.#runs.length) return;
-    const seen = new Set<string>();
-    let [kept, writes] = [0, 0];
-    this.#runs = this.#runs.filter(({ statement, hasMatched }) => {
+  /** Keeps the first use of each statement, so a rollback to a savepoint stays exact. After 50 texts, values are ignored. */
+  #dropRepeats(): void {
+    if (this.#distinct === this.#runs.length) return;
+    const listed = new Set<string>();
+    const distinct = [];
+    let writes = 0;
+    for (const run of this.#runs) {
+      const { statement, hasMatched } = run;
       const { text, pattern } = statement.wording;
       const prefix = `${hasMatched} ${statement.lexing.database} `;
-      if (seen.has(prefix + (kept < limits.texts ? text : pattern))) return false;
-      // Many reads must not push out the writes.
+      if (listed.has(prefix + (distinct.length < limits.texts ? text : pattern))) continue;
+
+      // Writes have a limit of their own, so that many reads cannot push them out.
       const mayWrite = hasMatched && statement.kind !== 'read';
-      if ((mayWrite ? writes++ : kept) >= limits.runs) {
+      if ((mayWrite ? writes : distinct.length) >= limits.runs) {
         this.isCut ||= mayWrite;
-        return false;
+        continue;
       }
-      seen.add(prefix + text).add(prefix + pattern);
-      kept += 1;
-      return true;
-    });
-    this.#folded = this.#runs.length;
+      if (mayWrite) writes += 1;
+      listed.add(prefix + text).add(prefix + pattern);
+      distinct.push(run);
+    }
+    this.#runs = distinct;
+    this.#distinct = this.#runs.length;
   }
 }
 
@@ -101,7 +111,7 @@ export function shortenMysqlParameters(parameters: readonly string[]): readonly 
     );
 }
 
-/** The text with its parameters in their places. Those of the further rows of a bulk follow it. */
+/** The text with each `?` replaced by its value. The values of the further rows of a bulk command follow it. */
 function spellRun({ statement, parameters }: MysqlRun): string {
   const { text, pattern } = statement.wording;
   if (parameters.length === 0) return text;
@@ -113,7 +123,9 @@ function spellRun({ statement, parameters }: MysqlRun): string {
   return [filled, ...values.slice(used)].join(', ');
 }
 
-/** The catalog knows better than the text whether a read calls a function that writes. */
+/**
+ * Describes a statement for the trace. `effect` comes from the catalog, and so shows whether a read calls a function that writes.
+ */
 export function traceMysqlStatement(statement: MysqlStatement, effect: MysqlEffect | null): TracedStatement {
   const { kind } = statement;
   const traced = statement.trace();
@@ -146,12 +158,15 @@ export function describeMysqlCommit({
   }));
   const writing = runs.filter(({ hasMatched, effect }) => hasMatched && effect !== null);
   if (writing.length === 0 && !isCertain) return null;
+
   const main = writing.find(({ statement }) => statement.kind === 'write') ?? writing[0] ?? runs[0];
   const { text, pattern } = main?.statement.wording ?? unknownWording;
-  const idle = runs.filter(({ hasMatched, effect }) => !hasMatched && effect?.runsCode === true);
-  const tables = [...writing, ...idle].flatMap(({ effect }) => effect!.tables ?? [null]);
+
+  // A statement that found no row can still have written through a trigger or routine.
+  const withoutRows = runs.filter(({ hasMatched, effect }) => !hasMatched && effect?.runsCode === true);
+  const tables = [...writing, ...withoutRows].flatMap(({ effect }) => effect!.tables ?? [null]);
   const database = tables[0]?.database ?? main?.statement.lexing.database ?? '';
-  // A part of the tables would mislead a sweep more than none.
+  // An incomplete list of tables would mislead `sweep` more than an empty one.
   const knowsTables = transaction?.isCut !== true && tables.every((table) => table?.database === database);
   const commit = {
     statement: text,
@@ -164,6 +179,7 @@ export function describeMysqlCommit({
     }),
   };
   if (!isTraced) return commit;
+
   const spelled = new SpelledWrites();
   if (last !== null) spelled.add(spellRun(last));
   const traced = runs
@@ -171,7 +187,7 @@ export function describeMysqlCommit({
     .filter(mayChangeData);
   return {
     ...commit,
-    writes: [...new Map(traced.map((one) => [one.pattern, one])).values()],
+    writes: [...new Map(traced.map((write) => [write.pattern, write])).values()],
     parameters: main === undefined || mayBindSecret(pattern) ? [] : shortenMysqlParameters(main.parameters),
     spelledWrites: [...(transaction?.spelledWrites ?? []), ...spelled.list()],
   };

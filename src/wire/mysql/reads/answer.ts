@@ -1,3 +1,8 @@
+/**
+ * Collects the rows of a MySQL read, and splits them into values, so that the check for stale reads can compare a replica's
+ * result with the leader's. In the text protocol each value has its length before it: `01 37 | fb` is the row ('7', NULL).
+ * Prepared statements have binary rows, which only the types of the columns can split.
+ */
 import { addHash, hash48 } from '../../../lib/hash.ts';
 import { readLatin1, writeLatin1 } from '../../latin1.ts';
 import { defineColumn, showText, type AnswerColumn, type AnswerRow } from '../../reads/compare-answers.ts';
@@ -6,9 +11,9 @@ import { readUtf8 } from '../../utf8.ts';
 import { measureMysqlValue, readMysqlValue } from '../parameters.ts';
 import { MysqlFields } from '../protocol.ts';
 
-/** The rows of one answer, as the server has sent them. */
+/** The rows of one result, as the server has sent them. */
 export interface MysqlRawRows {
-  /** 0 if the answer has no result set. */
+  /** The number of columns; 0 if the reply has no result set. */
   readonly width: number;
   readonly rows: readonly Uint8Array[];
 }
@@ -18,9 +23,9 @@ export class MysqlAnswerNotes implements MysqlRawRows {
   width = 0;
   readonly progress = { hasRows: false };
   readonly rows: Uint8Array[] = [];
-  /** The order of the rows does not count. */
+  /** A hash of the rows, whatever their order. It shows whether a retry got other rows. */
   digest = 0;
-  /** Below 0, `rows` is incomplete. */
+  /** How many more bytes of rows it will keep. Below 0, `rows` is incomplete. */
   room: number;
 
   /** At the leader, only the digest matters. */
@@ -37,7 +42,7 @@ export class MysqlAnswerNotes implements MysqlRawRows {
 }
 
 export interface MysqlColumn extends AnswerColumn {
-  /** As that of a parameter. */
+  /** The number of the type, plus 0x8000 if it is unsigned. */
   readonly type: number;
 }
 
@@ -47,8 +52,9 @@ const nullValue = 0xfb;
 /** `isBinary`: the rows are those of a prepared statement. */
 export function readMysqlColumn(definition: Uint8Array, isBinary: boolean): MysqlColumn {
   const fields = new MysqlFields(definition);
+  // A definition begins with catalog, database, table alias, table, column alias and column.
   const [, , , table, name] = Array.from({ length: 6 }, () => readUtf8(fields.readBytes()));
-  // MariaDB may put more behind the names.
+  // MariaDB may put more behind the names, so the type and the flags are found from the end.
   fields.at = definition.length - 6;
   const type = fields.readInt(1) | (fields.readInt(2) & unsignedFlag ? 0x8000 : 0);
   const show = (value: string): string | null => {
@@ -77,9 +83,11 @@ export function splitMysqlRows(
         const bytes = fields.readBytes();
         return row[from] === nullValue ? null : readLatin1(bytes);
       }
-      if (width !== columns.length || row[1 + ((i + 2) >> 3)]! & (1 << ((i + 2) & 7))) return null;
+      const nullBit = i + 2;
+      const isNull = (row[1 + (nullBit >> 3)]! & (1 << (nullBit & 7))) !== 0;
+      if (width !== columns.length || isNull) return null;
       fields.readBytes(measureMysqlValue(columns[i]!.type));
-      // If the replica has other types, no byte may go unseen.
+      // The last value takes the rest of the row, so that every byte is compared even if the replica has other types.
       return readLatin1(row.subarray(from, i === width - 1 ? row.length : fields.at));
     });
   });

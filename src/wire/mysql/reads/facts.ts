@@ -1,3 +1,7 @@
+/**
+ * The query that the proxy injects before each read in a MySQL session, for the check for stale reads, and the parser of its row.
+ * It gets the server's role, the GTIDs that the server has applied, and the settings with which the leader can repeat the read.
+ */
 import type { SuspectRead } from '../../reads/read.ts';
 import { readGtids, type ReplayPoint } from '../../reads/visibility.ts';
 import type { MysqlHandshake } from '../handshake.ts';
@@ -30,20 +34,19 @@ const commonSettings = [
   'timestamp',
 ];
 
-/** One unknown variable would fail the whole question. MariaDB has the mode of AES since 11.2. */
+/** One unknown variable would fail the whole query, and MariaDB has `block_encryption_mode` only since 11.2. */
 function listSettings({ version }: MysqlHandshake): readonly string[] {
   return /^(?:5\.5\.5-|10\.|11\.[01]\.)/.test(version)
     ? commonSettings
     : [...commonSettings, 'block_encryption_mode'];
 }
 
-/**
- * The question uses no table, so it takes no snapshot and begins no transaction. Its GTIDs are those that a read certainly sees:
- * MariaDB's log has a transaction before its tables do, and the position does not name the servers before its last.
- */
+/** The query uses no table, so it takes no snapshot and begins no transaction. */
 export function buildMysqlFactsQuestion(handshake: MysqlHandshake): string {
   const { isMaria, version } = handshake;
   const isolation = /^(?:5\.5\.5-|10\.|11\.0\.)/.test(version) ? 'tx_isolation' : 'transaction_isolation';
+  // A read must certainly see these GTIDs. MariaDB's binlog state can be ahead of its tables, and its position names only
+  // the last server of each domain. So the state is capped by the position. MySQL has one variable for both.
   const gtids = isMaria ? ['gtid_current_pos', 'gtid_binlog_state'] : ['gtid_executed', 'gtid_executed'];
   const values = [
     'CURRENT_USER()',
@@ -54,7 +57,7 @@ export function buildMysqlFactsQuestion(handshake: MysqlHandshake): string {
   return `SELECT ${values.map((value) => `CAST(CONVERT(${value} USING utf8mb4) AS BINARY)`).join()} LIMIT 1`;
 }
 
-/** Null unless the row is a whole answer. */
+/** Null if the row is missing or incomplete. */
 export function readMysqlFacts(
   handshake: MysqlHandshake,
   row: readonly string[] = [],

@@ -1,3 +1,10 @@
+/**
+ * Watches a MySQL session at the leader for the check for stale reads, which needs two things from it:
+ *
+ * - Each read, because it may be the program's retry of a read that was stale at a replica.
+ * - The writes of its open transaction. After `begin; insert into orders …`, no replica can see the new row, so a read of
+ *   `orders` there gets a warning.
+ */
 import type { Commit } from '../../../model/commit.ts';
 import type { OpenTransaction, ReadName, ReadWatch } from '../../reads/read.ts';
 import { findMysqlEffect } from '../effects.ts';
@@ -5,13 +12,12 @@ import type { MysqlExchange } from '../exchange.ts';
 import type { MysqlStatement } from '../statement.ts';
 import { describeMysqlCommit, type MysqlTransaction } from '../transaction.ts';
 
-/** Tells the check for stale reads what a session at the leader reads, and what its open transaction has written. */
 export class MysqlLeaderProbe implements OpenTransaction {
   readonly #exchange: MysqlExchange;
   #writing: MysqlTransaction | null = null;
-  /** Undefined until somebody asks for the writes of `#writing`. */
+  /** Caches the writes of `#writing`. Undefined: they must be computed again. */
   #written: Commit | null | undefined;
-  /** A value of `ReadWatch.countFindings`. */
+  /** When the session last wrote. The check's count of findings serves as the clock. */
   #wroteAt = 0;
 
   constructor(exchange: MysqlExchange) {
@@ -25,7 +31,7 @@ export class MysqlLeaderProbe implements OpenTransaction {
       this.#written = describeMysqlCommit({
         transaction: this.#writing,
         last: null,
-        findEffect: (one) => findMysqlEffect(session, one),
+        findEffect: (statement) => findMysqlEffect(session, statement),
         isTraced: false,
       });
     return this.#written;
@@ -39,11 +45,12 @@ export class MysqlLeaderProbe implements OpenTransaction {
     if (findMysqlEffect(session, statement) === null) return;
     this.#wroteAt = watch.countFindings();
     if (!isInTransaction) return;
-    [this.#writing, this.#written] = [transaction, undefined];
+    this.#writing = transaction;
+    this.#written = undefined;
     watch.noteTransaction(this);
   }
 
-  /** `rows` and `sentAt` are as in `LeaderRead`. */
+  /** `rows` is a hash of the result. `sentAt` is on the same clock as `#wroteAt`. */
   noteRead(watch: ReadWatch, name: ReadName, rows: number, sentAt: number): void {
     watch.noteLeaderRead({
       identify: () => name.identify(),

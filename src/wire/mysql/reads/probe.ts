@@ -1,3 +1,13 @@
+/**
+ * Describes each read of a MySQL session to the check for stale reads. While the check is off, it sends nothing. For
+ * `select * from orders` at a replica:
+ *
+ * 1. `#open` injects a query for the server's role, its GTIDs and the session's settings.
+ * 2. The read runs, and its rows are copied.
+ * 3. `#describe` gives the check what the leader needs to repeat it: the very bytes of the statement and its parameters.
+ * 4. The end of the result, or the error, waits for the verdict. Otherwise the client's next write could change the
+ * leader's rows.
+ */
 import type { Commit } from '../../../model/commit.ts';
 import { namesTableOf } from '../../reads/naming.ts';
 import { answerTooLong, type ReadMoment, type ReadWatch, type ReplicaRead } from '../../reads/read.ts';
@@ -21,7 +31,7 @@ interface OpenRead extends MysqlReadText {
   readonly moment: ReadMoment | null;
   /** The writes of the program's open transactions when the read came. */
   readonly uncommitted: readonly Commit[];
-  /** As `LeaderRead.sentAt`. */
+  /** The check's count of findings when the read was sent, which serves as a clock. */
   readonly sentAt: number;
 }
 
@@ -33,18 +43,20 @@ const schemaErrors: ReadonlySet<number | null> = new Set([
 /** Old rows can cause these, as with a subquery that finds two rows, or a SIGNAL. */
 const dataErrors: ReadonlySet<number | null> = new Set([1172, 1242, 1329, 1365, 1643, 1644, 1690, 3141]);
 const namesTable = /\b(?:from(?! dual\b)|table)\b/i;
-/** The server has these functions itself, and no stored function hides them. */
-const ownCalls =
+/** Built-in functions that read no table. No stored function can take their names. */
+const builtInCalls =
   /(?<![\w$\x80-\uFFFF]|\. ?)(?:concat|replace|database|version|now|sleep|(?:get|release)_lock|last_insert_id|select ?)\(/gi;
 const choosesIsolation = /^set (?:transaction .*isolation level|@@(?:tx|transaction)_isolation ?:?=)(.*)/;
 
-/** Looks at each read of a session while the check for stale reads is on. README.md has the rules. */
 export class MysqlReadProbe {
   readonly #exchange: MysqlExchange;
   readonly #leader: MysqlLeaderProbe;
-  /** As in the last answer. Until then, the session may be at a replica. */
+  /** As the server last said. Until then, the session may be at a replica. */
   #isAtReplica = true;
-  /** The earliest moment at which the open transaction can have taken its snapshot. */
+  /**
+   * The earliest moment at which the open transaction can have taken its snapshot. The server does not tell the real one,
+   * so a later write makes a difference `not judged`, and never right.
+   */
   #snapshot: ReadMoment | null = null;
   /** The level that SET TRANSACTION has chosen for one transaction. */
   #isolation: string | null = null;
@@ -54,23 +66,26 @@ export class MysqlReadProbe {
     this.#leader = new MysqlLeaderProbe(exchange);
   }
 
-  /** `steps` send the request. The end of its answer waits for the verdict. */
+  /** Wraps `steps`, which send the request. Each `yield*` waits for the server, or for the verdict. */
   *pass(request: MysqlRequest, statement: MysqlStatement, steps: MysqlSteps<unknown>): MysqlSteps {
     const { host, session } = this.#exchange;
     const watch = host.reads;
     if (watch === undefined) return void (yield* steps);
+
     const { runsSql } = request;
-    const ends = runsSql && (statement.kind === 'rollback' || session.wouldCommit(statement));
-    if (ends || !session.isInTransaction) this.#snapshot = null;
+    const endsTransaction = runsSql && (statement.kind === 'rollback' || session.wouldCommit(statement));
+    if (endsTransaction || !session.isInTransaction) this.#snapshot = null;
     if (runsSql && this.#snapshot === null && this.#mayTakeSnapshot(statement))
       this.#snapshot = (yield* this.#ask(watch))?.moment ?? null;
+
     const read = yield* this.#open(watch, request, statement);
     const end = read !== null && this.#isAtReplica ? beginRead(watch, read) : null;
     yield* steps;
     if (runsSql && request.errno === null) {
-      this.#followIsolation(statement, ends);
+      this.#followIsolation(statement, endsTransaction);
       this.#leader.noteRun(watch, statement);
     }
+
     if (read === null) return;
     if (end !== null) {
       const described = this.#describe(watch, read);
@@ -87,13 +102,14 @@ export class MysqlReadProbe {
     return kind === 'other' && isInTransaction && this.#isAtReplica && !readsMysqlDiagnostics(outline);
   }
 
-  #followIsolation({ outline }: MysqlStatement, ends: boolean): void {
+  #followIsolation({ outline }: MysqlStatement, endsTransaction: boolean): void {
     const { isInTransaction, isInAutocommit, awaitsTransaction } = this.#exchange.session;
-    if (!isInTransaction && (ends || (isInAutocommit && !awaitsTransaction))) this.#isolation = null;
+    if (!isInTransaction && (endsTransaction || (isInAutocommit && !awaitsTransaction)))
+      this.#isolation = null;
     this.#isolation = choosesIsolation.exec(outline)?.[1] ?? this.#isolation;
   }
 
-  /** This asks before the read, because the replica may apply a commit while the read runs. Null: it is no read. */
+  /** Null: it is no read. The query comes first: a later one could see a commit that the read did not, and replace its warnings. */
   *#open(watch: ReadWatch, request: MysqlRequest, statement: MysqlStatement): MysqlSteps<OpenRead | null> {
     const { session } = this.#exchange;
     const { kind, outline } = statement;
@@ -101,11 +117,18 @@ export class MysqlReadProbe {
     const text = readMysqlText(statement, request, session);
     const usesData = mayUseData(statement, text);
     const canAsk = !readsMysqlDiagnostics(text.code);
-    if (canAsk ? !usesData && /^(?:set|do)\b/.test(outline) : !namesTable.test(text.code)) return null;
-    const [uncommitted, sentAt] = [watch.listUncommitted(null), watch.countFindings()];
-    const { facts = null, moment: now = null } = (canAsk ? yield* this.#ask(watch) : null) ?? {};
+    // A SET or DO that uses no data is no read, and neither is `select row_count()`.
+    if (canAsk && !usesData && /^(?:set|do)\b/.test(outline)) return null;
+    if (!canAsk && !namesTable.test(text.code)) return null;
+
+    const uncommitted = watch.listUncommitted(null);
+    const sentAt = watch.countFindings();
+    const state = canAsk ? yield* this.#ask(watch) : null;
+    const facts = state?.facts ?? null;
+    const now = state?.moment ?? null;
     request.answer = new MysqlAnswerNotes(this.#isAtReplica);
-    // The session may show another level than its transaction has. So the old GTIDs count at each level.
+
+    // The session may show another isolation level than its transaction has, so the snapshot's GTIDs count at every level.
     const snapshot = this.#snapshot;
     const isRepeatable = /repeatable/.test(this.#isolation ?? facts?.isolation ?? '');
     if (!session.isInAutocommit && usesData && request.runsSql) this.#snapshot ??= now;
@@ -130,10 +153,14 @@ export class MysqlReadProbe {
   #describe(watch: ReadWatch, read: OpenRead): ReplicaRead | null {
     const { name, code, statement, request, moment } = read;
     const { errno, error, answer } = request;
-    const isLate = moment === null || watch.isLate(moment) || read.uncommitted.length > 0;
-    if (errno === null ? !request.runsSql : !schemaErrors.has(errno) && !(isLate && dataErrors.has(errno)))
-      return null;
-    // The replica's catalog may be older than its tables. So it serves only for hints, and the leader finds the tables.
+    const isLagging = moment === null || watch.isLate(moment) || read.uncommitted.length > 0;
+    // An error counts only if lag can have caused it.
+    const needsVerdict =
+      errno === null ? request.runsSql : schemaErrors.has(errno) || (isLagging && dataErrors.has(errno));
+    if (!needsVerdict) return null;
+
+    // The server lists no locks of a statement, and the replica's catalog may lack a new view. So `tables` stays unknown, which
+    // makes every read at a lagging replica suspect, and the leader finds the tables. This catalog gives only hints.
     const sources = findMysqlSources(this.#exchange.session.catalog, code, statement.lexing.database);
     const { unfollowed } = sources;
     return {
@@ -143,6 +170,7 @@ export class MysqlReadProbe {
       error: error && readUtf8(error.subarray(9)),
       repeat: unfollowed ?? this.#buildSuspect(read),
       doubt: null,
+      // Names choose the write to blame, but never clear a read: under lag, it is right only if the leader gives the same rows.
       guessesTables: true,
       ...(unfollowed !== null && { unfollowed }),
       rows: errno === null ? answer!.digest : null,
@@ -163,6 +191,7 @@ export class MysqlReadProbe {
     };
   }
 
+  /** How the leader can run the read, or the reason for users why it cannot. */
   #buildRepeat({ sql, code, statement, request, facts }: OpenRead): MysqlRepeat | string {
     const { command, binding, answer, errno } = request;
     const { temporaryTables } = this.#exchange.session;
@@ -191,12 +220,12 @@ function beginRead(watch: ReadWatch, read: OpenRead): () => void {
   return watch.begin({ name, moment, tables, hasRows: () => progress.hasRows });
 }
 
-/** False for such as `select @@version`, which drivers send all the time. */
+/** False for a read such as `select @@version`, which names no table and calls no function that could be stored. */
 function mayUseData({ kind }: MysqlStatement, { sql, code }: MysqlReadText): boolean {
   return (
     kind !== 'read' ||
     sql === null ||
     namesTable.test(code) ||
-    /[^\s(,=] ?\(/.test(code.replace(ownCalls, ' '))
+    /[^\s(,=] ?\(/.test(code.replace(builtInCalls, ' '))
   );
 }

@@ -1,3 +1,8 @@
+/**
+ * Gets the whole text of a MySQL read for the check for stale reads, because a `MysqlStatement` keeps only the start of a
+ * long one. It also identifies the read by a hash, which finds the program's retries: `SELECT * FROM t` and `select  * from
+ * t;` have the same hash, whatever their comments, if their database and parameters are the same.
+ */
 import { hash48 } from '../../../lib/hash.ts';
 import { readLatin1 } from '../../latin1.ts';
 import { findOrigin } from '../../reads/naming.ts';
@@ -9,12 +14,11 @@ import type { MysqlSession } from '../session.ts';
 import { defineMysqlDialect, splitMysqlTokens, stripMysqlSql, type MysqlStatement } from '../statement.ts';
 import { shortenMysqlParameters } from '../transaction.ts';
 
-/** The whole text of a read. A `MysqlStatement` has only the start of a long one. */
 export interface MysqlReadText {
   readonly name: ReadName;
-  /** Null if the reader lacks a part of it. */
+  /** The bytes of the text. Null if the proxy has not kept them all. */
   readonly sql: Uint8Array | null;
-  /** As `stripMysqlSql` gives it. */
+  /** The text without comments, and with empty strings. */
   readonly code: string;
 }
 
@@ -25,11 +29,12 @@ export function readMysqlText(
 ): MysqlReadText {
   const { command, payload, parameters, binding } = request;
   const { lexing, wording } = statement;
-  const sql =
-    command === commands.query || command === commands.prepare
-      ? payload.subarray(command === commands.query ? session.findSql(payload) : 1)
-      : (session.findPrepared(payload)?.sql ?? null);
+  let sql: Uint8Array | null;
+  if (command === commands.query) sql = payload.subarray(session.findSql(payload));
+  else if (command === commands.prepare) sql = payload.subarray(1);
+  else sql = session.findPrepared(payload)?.sql ?? null;
   const text = sql === null ? statement.sql : readUtf8(sql);
+
   const dialect = defineMysqlDialect(lexing);
   const listTokens = (): readonly string[] => [...splitMysqlTokens(text, lexing.grammar)];
   const identify = (): number | null => {
