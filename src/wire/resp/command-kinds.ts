@@ -1,4 +1,10 @@
-/** The commands of Redis 8.8 and of the built-in nodes. The server itself is asked about any other. */
+/**
+ * Classifies Redis commands, so that the proxy knows which of them are commits: `SET` is a `write`, and `GET` a `read`. For
+ * a few, the arguments decide: `SORT x` reads, and `SORT x STORE y` writes. Tests compare the table with the installed
+ * Redis and with the built-in nodes.
+ */
+
+/** The commands of Redis 8.8 and of the built-in nodes. The proxy asks the server about any other. */
 const namesByKind = {
   write: `APPEND ARDEL ARDELRANGE ARINSERT ARMSET ARRING ARSEEK ARSET BITFIELD BITOP COPY DECR DECRBY DEL DELEX
     EXPIRE EXPIREAT FLUSHALL FLUSHDB FUNCTION GEOADD GEORADIUS GEORADIUSBYMEMBER GEOSEARCHSTORE GETDEL GETEX
@@ -33,7 +39,7 @@ const namesByKind = {
     ZRANK ZREVRANGE ZREVRANGEBYLEX ZREVRANGEBYSCORE ZREVRANK ZSCAN ZSCORE ZUNION`,
 } as const;
 
-/** `endless-read`: it waits without a time limit. */
+/** `endless-read`: a read that waits without a time limit, such as `XREAD BLOCK 0`. */
 export type CommandKind = keyof typeof namesByKind | 'endless-read';
 
 /** By name in upper case. */

@@ -1,3 +1,13 @@
+/**
+ * Relays one connection to Redis or a built-in node through the proxy (the `host`), and finds its commits, so that a fault
+ * can hit one. This file moves the bytes; `RequestJudge` decides whether a command may pass.
+ *
+ * No command is buffered whole. A server runs no incomplete command, so of `SET x <1 MB>` only the last chunk waits while the
+ * host decides whether to drop the request. The first two bytes of the reply, `+O` or `-E`, then tell whether it has committed.
+ *
+ * A *question* is a `COMMAND INFO` that the proxy injects for an unknown command; its reply is hidden. If replies no longer
+ * match commands one to one, the conversation *steps aside*: it gives the reason, and all further bytes pass unread.
+ */
 import { assert } from '../../lib/assert.ts';
 import { Fifo } from '../../lib/fifo.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
@@ -11,7 +21,6 @@ import { RespSession } from './session.ts';
 /** Consecutive plain commands count as one, so only a client that never reads its replies comes near this. */
 const maxAwaited = 20_000;
 
-/** Finds the commits on a connection to Redis or to a built-in node. The README of this folder has the rules. */
 export class RespConversation implements Conversation {
   readonly #host: ConversationHost;
   readonly #request = new RequestScanner();
@@ -25,10 +34,11 @@ export class RespConversation implements Conversation {
   #backlogBytes = 0;
   /** Offsets in the first chunk: up to where it has been sent, may be sent, and has been scanned. */
   #sent = 0;
-  #cleared = 0;
+  #approved = 0;
   #scanned = 0;
   /** The start of the current command from earlier chunks, which waits for its name, because a question may go first. */
   #commandStart: Uint8Array[] = [];
+  /** The server has no byte of the current command yet. */
   #isCommandUnsent = true;
   /** The stop of the scanner at which the current command waits. */
   #waitsAt: RequestStop | null = null;
@@ -107,18 +117,19 @@ export class RespConversation implements Conversation {
     this.#host.toClient(bytes);
   }
 
+  /** Scans the client's chunks from stop to stop (a command's name, its end, or the chunk's end), until a verdict is not `pass`. */
   #passRequests(): void {
     for (let bytes = this.#chunks.first; bytes !== undefined; bytes = this.#chunks.first) {
       const stop = this.#waitsAt ?? this.#request.scan(bytes, this.#scanned);
       this.#scanned = this.#request.offset;
       const verdict = this.#judgeStop(stop);
       this.#waitsAt = verdict === 'wait' ? stop : null;
-      if (verdict === 'wait') return this.#sendCleared(bytes);
+      if (verdict === 'wait') return this.#sendApproved(bytes);
       if (verdict === 'trapped') return this.#end();
-      if (verdict !== 'pass') return this.#leave(verdict.leave);
+      if (verdict !== 'pass') return this.#stepAside(verdict.leave);
       if (stop === 'more') this.#finishChunk(bytes);
       else if (stop !== 'name') {
-        this.#clearScanned();
+        this.#approveScanned();
         this.#isCommandUnsent = true;
       }
     }
@@ -127,7 +138,7 @@ export class RespConversation implements Conversation {
   #judgeStop(stop: RequestStop): RequestVerdict {
     if (stop === 'name') return this.#judge.judgeName(this.#isCommandUnsent);
     if (stop === 'more') return 'pass';
-    // Blank lines and garbage also wait behind a commit, and behind a question, whose answer must stay hidden.
+    // Blank lines and garbage also wait behind a commit, and behind a question, whose reply must stay hidden.
     if (this.#judge.mustWait) return 'wait';
     if (stop === 'blank') return 'pass';
     if (stop === 'garbage') return { leave: 'a client speaks TLS, or another protocol than RESP' };
@@ -137,34 +148,34 @@ export class RespConversation implements Conversation {
     return this.#judge.judgeCommand();
   }
 
-  /** The server runs no incomplete command, so a part of one may pass before the verdict. */
+  /** The chunk has ended between commands or inside one. The start of a command passes, unless a question may have to precede it. */
   #finishChunk(bytes: Uint8Array): void {
-    if (this.#cleared < bytes.length) {
+    if (this.#approved < bytes.length) {
       if (this.#request.isBeforeName && (this.#host.wantsCommits || this.#session.isDeciding)) {
-        this.#commandStart.push(bytes.subarray(this.#cleared));
+        this.#commandStart.push(bytes.subarray(this.#approved));
       } else {
-        this.#clearScanned();
+        this.#approveScanned();
         this.#isCommandUnsent = false;
       }
     }
-    this.#sendCleared(bytes);
+    this.#sendApproved(bytes);
     this.#chunks.shift();
     this.#backlogBytes -= bytes.length;
-    this.#sent = this.#cleared = this.#scanned = 0;
+    this.#sent = this.#approved = this.#scanned = 0;
   }
 
-  #clearScanned(): void {
-    this.#cleared = this.#scanned;
+  #approveScanned(): void {
+    this.#approved = this.#scanned;
     if (this.#commandStart.length > 0) for (const part of this.#commandStart.splice(0)) this.#toServer(part);
   }
 
-  #sendCleared(bytes: Uint8Array): void {
+  #sendApproved(bytes: Uint8Array): void {
     assert(
-      this.#sent <= this.#cleared && this.#cleared <= bytes.length,
+      this.#sent <= this.#approved && this.#approved <= bytes.length,
       'the bytes of the client pass in order',
     );
-    if (this.#cleared > this.#sent) this.#toServer(cutBytes(bytes, this.#sent, this.#cleared));
-    this.#sent = this.#cleared;
+    if (this.#approved > this.#sent) this.#toServer(cutBytes(bytes, this.#sent, this.#approved));
+    this.#sent = this.#approved;
   }
 
   #passReplies(bytes: Uint8Array): void {
@@ -177,6 +188,7 @@ export class RespConversation implements Conversation {
     };
     for (let at = 0; at < bytes.length; at = reply.offset) {
       const { next } = this.#session;
+      // A push message of RESP3 is no reply to a command.
       if (reply.isBetweenReplies && this.#needsVerdict() && bytes[at] !== pushByte) {
         sendUpTo(at);
         if (at + 1 === bytes.length) {
@@ -185,13 +197,15 @@ export class RespConversation implements Conversation {
         }
         if (!this.#judgeReply(readLatin1(bytes, at, at + 2))) return this.#end();
       }
+
       const stop = reply.scan(bytes, at);
       if (stop === 'garbage' || (stop === 'end' && !this.#takeReply())) {
         sendUpTo(reply.offset);
         this.#isReplyHidden = false;
         sendUpTo(bytes.length);
-        return this.#leave('a server has sent a reply that replab cannot match to a command');
+        return this.#stepAside('a server has sent a reply that replab cannot match to a command');
       }
+
       if (stop === 'end' && this.#isReplyHidden) {
         assert(next?.type === 'question', 'only the answer to a question is hidden');
         this.#judge.learn(next.name, reply);
@@ -202,18 +216,18 @@ export class RespConversation implements Conversation {
     sendUpTo(bytes.length);
   }
 
-  /**
-   * False if no command explains the reply. A commit or a question needs the very reply that was judged for it: one that had
-   * begun earlier is no answer.
-   */
+  /** False if no command explains the reply. A reply that began before a commit or a question was sent cannot belong to it. */
   #takeReply(): boolean {
     const session = this.#session;
     const wasDeciding = session.isDeciding;
     const wasJudged = this.#isReplyJudged;
     this.#isReplyJudged = false;
-    return session.takeReply(this.#reply) && wasJudged === (wasDeciding && !session.isDeciding);
+    if (!session.takeReply(this.#reply)) return false;
+    const hasDecided = wasDeciding && !session.isDeciding;
+    return wasJudged === hasDecided;
   }
 
+  /** The next reply belongs to a commit, a question or a blocking pop, so its start must be seen before it passes. */
   #needsVerdict(): boolean {
     const session = this.#session;
     return (
@@ -238,11 +252,11 @@ export class RespConversation implements Conversation {
     return true;
   }
 
-  #leave(reason: string | null): void {
-    this.#clearScanned();
+  #stepAside(reason: string | null): void {
+    this.#approveScanned();
     for (let bytes = this.#chunks.shift(); bytes !== undefined; bytes = this.#chunks.shift()) {
-      this.#cleared = bytes.length;
-      this.#sendCleared(bytes);
+      this.#approved = bytes.length;
+      this.#sendApproved(bytes);
       this.#sent = 0;
     }
     if (this.#replyStart !== null) this.#toClient(this.#replyStart);

@@ -6,6 +6,7 @@ export function markAsOwn(name: string): string {
   return name.toLowerCase().replaceAll(/../g, (pair) => pair[0]! + pair[1]!.toUpperCase());
 }
 
+/** Whether the name of a command has that mark. The proxy does not look for commits on such a connection. */
 export function hasOwnMark(name: string): boolean {
   return /^[a-z][A-Z]./.test(name) && name === markAsOwn(name);
 }

@@ -1,9 +1,15 @@
+/**
+ * Finds the ends of a Redis server's replies, in RESP2 and RESP3. It builds no values, so its memory is the same for any size
+ * and depth: it only counts the values that are still missing. `*2` replaces one missing value by two, and `:1` supplies one.
+ *
+ * It keeps the few bytes by which the proxy classifies a reply. For the array `subscribe`, `news`, 1, `head` is `*3`,
+ * `firstItem` is `subscribe`, and `tail` is `:1`.
+ */
 import { readLatin1 } from '../latin1.ts';
 
 /** Enough for every number, and for the words that the conversation looks for. */
 const keptBytes = 20;
 
-/** Finds the ends of the replies of a server, in RESP2 and RESP3. It keeps a few bytes, whatever their size and depth. */
 export class ReplyScanner {
   /** Where `scan` has stopped in its bytes. */
   offset = 0;
@@ -13,7 +19,7 @@ export class ReplyScanner {
   firstItem = '';
   /** The start of its last line that has a type, such as `:2`. */
   tail = '';
-  /** It contains the flag `write`, as an answer to `COMMAND INFO` does. */
+  /** It contains the flag `write`, as a reply to `COMMAND INFO` does. */
   hasWriteFlag = false;
   #line = '';
   #lines = 0;
@@ -73,11 +79,16 @@ export class ReplyScanner {
     const type = line[0] ?? ' ';
     this.#line = '';
     if (this.#lines++ === 0) this.head = line;
+
+    // A value of one line: a simple string, error, integer, null, double, boolean or big number.
     if ('+-:_,#('.includes(type) || line === '$-1' || line === '*-1') {
       this.hasWriteFlag ||= line === '+write';
       this.#missingValues -= 1;
       return true;
     }
+
+    // A string ($ = !) has its length in bytes. An array, set or push (* ~ >) has its items, and a map or attribute (% |)
+    // its pairs.
     if (!/^[$=!*~%|>]\d{1,15}$/.test(line)) return false;
     const size = Number(line.slice(1));
     if ('$=!'.includes(type)) this.#missingBytes = size + 2;

@@ -1,3 +1,12 @@
+/**
+ * Decides whether a client's current Redis command may go to the server, and tells the session which reply to expect.
+ *
+ * While a trap is armed, a commit travels alone: it waits for all earlier replies, and all later commands wait for its
+ * reply. So of the pipeline `GET a`, `SET b 1`, `SET c 2`, each SET is sent only after the reply before it. Otherwise one
+ * trap would take several writes.
+ *
+ * A command is judged twice: at its name, when the proxy may still inject a query about it, and at its last byte.
+ */
 import type { ConversationHost } from '../conversation.ts';
 import { commandKinds, refineKind, type CommandKind } from './command-kinds.ts';
 import { writeLatin1 } from '../latin1.ts';
@@ -10,23 +19,25 @@ import { describeWrite, type WriteCommand } from './statement.ts';
 import { traceCommand } from './trace-command.ts';
 
 const maxLearnedNames = 1000;
-/** A trace leaves these out: they read no key, and some carry a password. */
+/** The trace that `sweep` records leaves these out: they read no key, and some carry a password. */
 const withoutData =
   /^(?:ACL|AUTH|CLUSTER|COMMAND|CONFIG|ECHO|HELLO|INFO|PING|QUIT|ROLE|TIME|UNWATCH|RL\.(?:LAST|SESSION|SHARD|WHO))$/;
 
-/** `wait`: ask again after the next reply. `trapped`: a trap has taken the command. `leave`: see `stepAside`. */
+/**
+ * `wait`: ask again after the next reply. `trapped`: a trap has taken the command. `leave`: stop parsing this connection,
+ * with a reason for users, or with null if none of its commits count.
+ */
 export type RequestVerdict = 'pass' | 'wait' | 'trapped' | { readonly leave: string | null };
 
-/** Decides whether the client's current command may go to the server, and tells the session which reply it will get. */
 export class RequestJudge {
   readonly #host: ConversationHost;
   readonly #request: RequestScanner;
   readonly #session: RespSession;
   readonly #scripts: ScriptNames;
-  /** The server's answers about commands that are not in the table, such as those of modules. */
+  /** What the server has said about commands that are not in the table, such as those of modules. */
   readonly #learned = new Map<string, CommandKind>();
   #isFirst = true;
-  /** The last command applies to the next one, so no question may come between them. */
+  /** The last command was CLIENT CACHING. It applies to the next one, so the proxy must not inject a query between them. */
   #isAfterPrefix = false;
 
   constructor(host: ConversationHost, request: RequestScanner, session: RespSession, scripts: ScriptNames) {
@@ -41,24 +52,29 @@ export class RequestJudge {
     return this.#session.isDeciding || (this.#session.isBlocked && this.#host.wantsCommits);
   }
 
-  /** `isUnsent`: the server has no byte of the command yet. */
+  /**
+   * Before the first use of an unknown command, this injects `COMMAND INFO`. Where it cannot, as inside MULTI, the command
+   * counts as a script does. `isUnsent`: the server has no byte of the command yet.
+   */
   judgeName(isUnsent: boolean): RequestVerdict {
     const { name } = this.#request;
     const session = this.#session;
     if (this.#isFirst && hasOwnMark(this.#request.word(0))) return { leave: null };
     this.#isFirst = false;
     this.#request.isTraced = Boolean(this.#host.trace);
+
     if (this.mustWait) return 'wait';
     if (!this.#host.wantsCommits) return 'pass';
     if (this.#findKind() !== undefined || !isUnsent || !this.#canAsk()) return 'pass';
     if (session.next !== undefined) return 'wait';
     if (session.transaction !== null || !session.canWrite) return 'pass';
+
     session.expect({ type: 'question', name });
     this.#host.toServer(writeLatin1(`*3\r\n$7\r\nCOMMAND\r\n$4\r\nINFO\r\n$${name.length}\r\n${name}\r\n`));
     return 'wait';
   }
 
-  /** Takes the answer to the question about a command. If the server does not tell, the command may write. */
+  /** Takes the reply to `COMMAND INFO`. If the server does not tell, the command may write. */
   learn(name: string, { isError, hasWriteFlag }: ReplyScanner): void {
     this.#learned.set(name, isError ? 'script' : hasWriteFlag ? 'write' : 'read');
   }
@@ -67,7 +83,9 @@ export class RequestJudge {
     const { name, readArgs } = this.#request;
     const kind = refineKind(name, this.#findKind() ?? 'script', readArgs);
     this.#isAfterPrefix = name === 'CLIENT' && /^CACHING$/i.test(this.#request.word(1));
+
     if (kind === 'read') {
+      // A read never becomes the statement of a commit. The trace gets its name in place of a pattern.
       if (!withoutData.test(name))
         this.#host.trace?.({
           type: 'sent',
@@ -80,6 +98,7 @@ export class RequestJudge {
       return 'pass';
     }
     if (kind === 'session') return this.#judgeSessionCommand();
+
     const verdict = this.#judgeWrite(kind);
     if (verdict === 'pass' && this.#host.trace !== undefined) {
       const write = this.#readWrite(kind);
@@ -107,20 +126,25 @@ export class RequestJudge {
     const { wantsCommits } = this.#host;
     const session = this.#session;
     if (session.transaction !== null) {
+      // If the server refuses MULTI, this write runs by itself. So it waits for that reply.
       if (wantsCommits && session.transaction.state === 'asked') return 'wait';
       session.queue(this.#readWrite(kind));
       return this.#passPlain();
     }
+
     if (wantsCommits && session.next !== undefined) return 'wait';
-    const counts = wantsCommits && session.canWrite;
+    const isCommit = wantsCommits && session.canWrite;
     if (kind === 'blocking-pop') {
       // This is kept even without a trap, because one may be armed while the command waits.
       const command = this.#readWrite(kind);
-      if (counts && !this.#host.passBlocking(session.describe([command]), 'request')) return 'trapped';
+      if (isCommit && !this.#host.passBlocking(session.describe([command]), 'request')) return 'trapped';
       session.expect({ type: 'blocking-pop', command });
       return 'pass';
     }
-    if (counts) return this.#commit([this.#readWrite(kind)], kind === 'pop');
+
+    // A write counts even if it changes nothing: `lose-request` cannot see the result, and `--nth` should choose the same
+    // command for each effect. An empty pop is the exception, because workers poll.
+    if (isCommit) return this.#commit([this.#readWrite(kind)], kind === 'pop');
     if (this.#request.name === 'EVAL') this.#scripts.learn(this.#request.wordBytes(1));
     return this.#passPlain();
   }
@@ -133,6 +157,7 @@ export class RequestJudge {
     return { name, args, argCount, isOpaque: kind === 'script', isBlocking };
   }
 
+  /** `failsIfEmpty`: an empty reply means that nothing was written, as for a pop, or an EXEC that WATCH has stopped. */
   #commit(writes: readonly WriteCommand[], failsIfEmpty: boolean): RequestVerdict {
     const pending = this.#host.beginCommit(this.#session.describe(writes));
     if (pending === null) return 'trapped';
@@ -176,6 +201,7 @@ export class RequestJudge {
         // The client is a replica, or a tool that fetches a snapshot.
         return { leave: null };
       default:
+        // What remains is MONITOR, and the commands that subscribe and unsubscribe.
         if (session.transaction !== null) return { leave: `a client uses ${name} inside MULTI` };
         if (name === 'MONITOR') session.expect({ type: 'monitor' });
         else session.expect({ type: 'subscription', verb: name.toLowerCase(), names: argCount });
@@ -185,10 +211,10 @@ export class RequestJudge {
 
   #judgeExec(): RequestVerdict {
     const { transaction, next } = this.#session;
-    const counts = this.#host.wantsCommits && transaction !== null && transaction.writes.length > 0;
-    if (counts && next !== undefined) return 'wait';
+    const isCommit = this.#host.wantsCommits && transaction !== null && transaction.writes.length > 0;
+    if (isCommit && next !== undefined) return 'wait';
     const writes = this.#session.endTransaction();
-    return counts && transaction.state === 'open' ? this.#commit(writes, true) : this.#passPlain();
+    return isCommit && transaction.state === 'open' ? this.#commit(writes, true) : this.#passPlain();
   }
 
   #passPlain(): RequestVerdict {

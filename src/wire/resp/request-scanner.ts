@@ -1,3 +1,8 @@
+/**
+ * Finds the ends of a Redis client's commands. It keeps only the starts of the first words, so a command may have any size.
+ * In `*2\r\n$3\r\nGET\r\n$1\r\nx\r\n`, `scan` stops with `name` behind GET, and with `end` behind x. An inline command such
+ * as `GET x\r\n` has the same two stops.
+ */
 import { spellingLimits } from '../../statements/commit-values.ts';
 import { splitInline } from './command-text.ts';
 import { readLatin1, writeLatin1 } from '../latin1.ts';
@@ -12,10 +17,12 @@ const sqlBytes = 2048;
 const maxWords = 2 ** 31 - 1;
 const inlineBytes = 64 * 1024;
 
-/** `name`: the first word of a command is known. `end`: the command is complete. `blank`: the server will not answer it. */
+/**
+ * `more`: the bytes are used up. `name`: the first word is known. `end`: the command is complete. `blank`: an empty
+ * command, which gets no reply. `garbage`: this is not RESP.
+ */
 export type RequestStop = 'more' | 'name' | 'end' | 'blank' | 'garbage';
 
-/** Finds the ends of the commands of a client. It does not gather a command, so one may have any size. */
 export class RequestScanner {
   /** Where `scan` has stopped in its bytes. */
   offset = 0;
@@ -23,8 +30,12 @@ export class RequestScanner {
   name = '';
   /** The number of all arguments, also of those that are not kept. */
   argCount = 0;
-  /** A trace compares values, and so needs more of each word. */
+  /** `sweep` records a trace. It compares values, and so needs more of each word. */
   isTraced = false;
+  /**
+   * What comes next: the line `*2` (`count`), the `$` and the `length` of a word, or the `word`. `named`: it has stopped at
+   * the name.
+   */
   #state: 'start' | 'inline' | 'count' | 'dollar' | 'length' | 'word' | 'named' = 'start';
   #line = '';
   #missingWords = 0;
@@ -74,6 +85,8 @@ export class RequestScanner {
       this.#state = bytes[this.offset] === 0x2a ? 'count' : 'inline';
       if (this.#state === 'count') this.offset += 1;
     }
+
+    // All other states read a line.
     const limit = this.#state === 'inline' ? inlineBytes : 16;
     while (this.offset < bytes.length) {
       const byte = bytes[this.offset++]!;
@@ -98,14 +111,16 @@ export class RequestScanner {
       this.#state = number > 0 ? 'dollar' : 'start';
       return number > 0 ? 'more' : 'blank';
     }
+
+    // It is the length of a word.
     if (number < 0 || (this.#ends.length === 0 && number > inlineBytes)) return 'garbage';
     this.#missingBytes = number + 2;
-    this.#wantedBytes = Math.min(number, this.#findRoom());
+    this.#wantedBytes = Math.min(number, this.#countBytesToKeep());
     this.#state = 'word';
     return 'more';
   }
 
-  #findRoom(): number {
+  #countBytesToKeep(): number {
     const index = this.#ends.length;
     if ((index === 1 && this.name === 'EVAL') || (index === 2 && this.name === 'SCRIPT')) return scriptBytes;
     if (index === 1 && this.name === 'RL.SQL') return sqlBytes;

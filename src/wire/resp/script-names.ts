@@ -3,7 +3,10 @@ import { readLatin1 } from '../latin1.ts';
 const maxScripts = 1000;
 const startBytes = 300;
 
-/** How the scripts begin that clients have sent. Connections share this, because one loads a script and others run it. */
+/**
+ * Remembers the first characters of each Lua script by its hash, so that a report can show `EVALSHA 1a2b3c4d (add a job …)`
+ * in place of a bare hash. All connections share it, because one may load a script that others run.
+ */
 export class ScriptNames {
   readonly #starts = new Map<string, string>();
   readonly #sha1: (script: Uint8Array) => string;

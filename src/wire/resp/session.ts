@@ -1,3 +1,10 @@
+/**
+ * Tracks the state of a Redis connection (MULTI, SELECT, MONITOR, subscriptions), and matches each reply to its command.
+ *
+ * Replies carry no id, so a queue lists what is awaited. After `GET a`, `GET b` and `SELECT 1`, it has two `plain` replies
+ * and a `select`; the database changes when the third reply reports success. The session is tracked from the first byte,
+ * because a trap may be armed inside MULTI or during a BLPOP.
+ */
 import { assert } from '../../lib/assert.ts';
 import { Fifo } from '../../lib/fifo.ts';
 import type { Commit } from '../../model/commit.ts';
@@ -16,11 +23,11 @@ export type AwaitedReply =
   | { readonly type: 'plain'; count: number }
   | { readonly type: 'commit'; readonly pending: PendingCommit; readonly failsIfEmpty: boolean }
   | { readonly type: 'blocking-pop'; readonly command: WriteCommand }
-  /** The proxy's own `COMMAND INFO`. */
+  /** A `COMMAND INFO` that the proxy has injected. */
   | { readonly type: 'question'; readonly name: string }
   | { readonly type: 'multi'; readonly transaction: MultiBlock }
   | { readonly type: 'select'; readonly database: string }
-  /** The server confirms each name by itself. `names` is 0 for all that the connection has. */
+  /** The server confirms each channel separately, and `names` counts them down. 0: an UNSUBSCRIBE from all. */
   | { readonly type: 'subscription'; readonly verb: string; names: number }
   | { readonly type: 'endless-read' | 'monitor' | 'reset' };
 
@@ -30,7 +37,6 @@ export interface MultiBlock {
   state: 'asked' | 'open' | 'doomed';
 }
 
-/** The state of a connection at the server, and the commands that it has not answered yet. */
 export class RespSession {
   /** The transaction to which the client's next command belongs. */
   transaction: MultiBlock | null = null;
@@ -56,11 +62,12 @@ export class RespSession {
     return this.#awaited.size;
   }
 
-  /** A commit or a question is open. Nothing else is then, and nothing may follow it. */
+  /** A commit or a question awaits its reply. It is then the only open command, and no other may be sent. */
   get isDeciding(): boolean {
     return travelsAlone(this.next);
   }
 
+  /** A command such as BLPOP is open, whose reply may never come. */
   get isBlocked(): boolean {
     return this.#blocking > 0;
   }
@@ -97,6 +104,7 @@ export class RespSession {
     return writes;
   }
 
+  /** The commit of one write, or of the writes of a transaction. */
   describe(writes: readonly WriteCommand[]): Commit {
     const texts = writes.map((write) => describeWrite(write, this.#scripts));
     return {
@@ -117,14 +125,20 @@ export class RespSession {
   takeReply(reply: ReplyScanner): boolean {
     const { next } = this;
     if (next?.type === 'subscription' && reply.firstItem === next.verb) {
-      const left = this.#subscriptions.confirm(reply);
-      if ((next.names === 0 ? left : --next.names) === 0) this.#awaited.shift();
+      const remaining = this.#subscriptions.confirm(reply);
+      const isLastConfirmation = next.names === 0 ? remaining === 0 : next.names === 1;
+      if (next.names !== 0) next.names -= 1;
+      if (isLastConfirmation) this.#awaited.shift();
       return true;
     }
+
+    // Published messages and the lines of MONITOR are replies to no command.
     if (this.#subscriptions.isMessage(reply) || (this.#isMonitor && /^\+\d/.test(reply.head))) return true;
     // A server that turns a client away sends an error unasked.
     if (next === undefined) return reply.isError;
-    if (next.type !== 'plain' || --next.count === 0) this.#awaited.shift();
+
+    if (next.type === 'plain') next.count -= 1;
+    if (next.type !== 'plain' || next.count === 0) this.#awaited.shift();
     if (mayBlock(next)) this.#blocking -= 1;
     assert(
       this.#blocking >= 0 && this.#blocking <= this.#awaited.size,

@@ -1,3 +1,8 @@
+/**
+ * Formats a Redis write for users. Its `statement` is the command as one would type it into redis-cli. Its `pattern` leaves
+ * out what differs between uses: `SET user:17:name Ann` has the pattern `SET user:*`. Only commands that may write become
+ * statements, so AUTH, HELLO, ACL and CONFIG never show a password.
+ */
 import { escapeControls } from '../../lib/controls.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { SpelledWrites, spellingLimits } from '../../statements/commit-values.ts';
@@ -14,18 +19,21 @@ export interface WriteCommand {
   /** The starts of the first arguments, as latin1 text. `EVAL` has the hash in place of its script. */
   readonly args: readonly string[];
   readonly argCount: number;
+  /** It is a script or an unknown command, which may write anything or nothing. */
   readonly isOpaque: boolean;
+  /** It waits for data, as BLPOP does. */
   readonly isBlocking: boolean;
 }
 
 export type CommandText = Pick<Commit, 'statement' | 'pattern' | 'fullPattern'>;
 
-/** The command as one would type it into redis-cli, and its pattern: see `Commit`. */
+/** `fullPattern` is present only if `pattern` leaves out the key. */
 export function describeWrite({ name, args, argCount }: WriteCommand, scripts: ScriptNames): CommandText {
   const shown = dropPassword(name, args);
   const start = describeStart(name, shown, scripts);
   const rest = [...shown.slice(start.args).map(showArg), ...(argCount > shown.length ? ['…'] : [])];
-  // A fixture deletes its keys in the order of a SCAN, which differs from run to run.
+
+  // A test fixture deletes its keys in the order of a SCAN, which differs from run to run. So the first key must not name it.
   const mixesKeys =
     /^(?:DEL|UNLINK)$/.test(name) && args.some((key) => describeKey(name, key).pattern !== start.pattern);
   const pattern = rest.length === 0 || start.pattern.endsWith('*') ? start.pattern : `${start.pattern} *`;
@@ -35,7 +43,7 @@ export function describeWrite({ name, args, argCount }: WriteCommand, scripts: S
   };
 }
 
-/** See `Commit.spelledWrites`. */
+/** The writes with their values, by which `sweep` compares the commits of two runs. */
 export function spellCommands(writes: readonly WriteCommand[]): readonly string[] {
   const spelled = new SpelledWrites();
   for (const { name, args } of writes) {
@@ -68,6 +76,7 @@ function describeStart(
     }
     case 'RL.SQL': {
       const statement = `${name} ${showCode(first, statementChars - argChars)}`;
+      // Strings, numbers and a truncated last word become `*`.
       const pattern = statement.replaceAll(/(?:'[^']*(?:'|$))+|-?\b\d[\w.]*|\S*…$/g, '*');
       return { statement, pattern, args: 1 };
     }

@@ -1,6 +1,6 @@
 import type { ReplyScanner } from './reply-scanner.ts';
 
-/** Follows the subscriptions of a connection, to tell messages from replies. */
+/** Counts the Pub/Sub subscriptions of a Redis connection, so that the proxy can tell published messages from replies. */
 export class RespSubscriptions {
   readonly #counts = { channels: 0, patterns: 0, shards: 0 };
   #isResp2 = false;
@@ -15,10 +15,14 @@ export class RespSubscriptions {
     return head.startsWith('>') || (this.isListeningOnly && /^[ps]?message$/.test(firstItem));
   }
 
-  /** Takes the server's confirmation for one name, and returns how many subscriptions of that sort are left. */
+  /**
+   * Takes a confirmation, such as the array `psubscribe`, `news.*`, 2, whose last item counts the connection's subscriptions.
+   * Returns how many of that sort it has: channels, patterns or shard channels.
+   */
   confirm({ head, firstItem, tail }: ReplyScanner): number {
     const counts = this.#counts;
     const total = Number(tail.slice(1));
+    // RESP3 sends a push (>) where RESP2 sends an array (*).
     this.#isResp2 = head.startsWith('*');
     if (/^s(?:un)?subscribe$/.test(firstItem)) return (counts.shards = total);
     // The server counts channels and patterns together.

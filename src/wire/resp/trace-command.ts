@@ -1,3 +1,7 @@
+/**
+ * Describes a Redis command in the terms that `sweep` also uses for SQL, when it looks for writes that a retry has repeated.
+ * `HINCRBY stock tea 1` has the kind `add` (it has more effect each time), the key `stock`, and accumulates the field `tea`.
+ */
 import { listSpans } from '../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
 import type { StatementEffect, TracedStatement } from '../../model/commit.ts';
@@ -8,7 +12,7 @@ import { writeLatin1 } from '../latin1.ts';
 import { readUtf8 } from '../utf8.ts';
 import type { WriteCommand } from './statement.ts';
 
-/** The first row that fits the name of a write counts. */
+/** The first entry that matches the name of a write counts. `take` removes data and returns them. Any other write is a `set`. */
 const effects: readonly (readonly [RegExp, StatementEffect])[] = [
   [/POP|^B?[LS]MOVE$|GETDEL|^RENAME/, 'take'],
   [/DEL|REM|TRIM|^FLUSH|^UNLINK$|^SWAPDB$/, 'erase'],
@@ -17,7 +21,9 @@ const effects: readonly (readonly [RegExp, StatementEffect])[] = [
 /** Any argument of these may be a key. Other commands have their key first. */
 const withSeveralKeys =
   /^(?:DEL|UNLINK|EXISTS|COPY|SORT|BITOP|PFMERGE|XGROUP)$|^M[GS]ET|^RENAME|^XREAD|POP|MOVE|STORE$/;
-/** The scanner cuts longer arguments, and other bytes have another spelling in a dataset. */
+/**
+ * The keys that can be compared with stored data: the proxy truncates longer ones, and other bytes are spelled differently there.
+ */
 const wholeKey = /^[ -~]{0,127}$/;
 
 export function traceCommand(
@@ -56,7 +62,7 @@ function traceSqlScript(latin1: string, pattern: string): TracedStatement {
   return { ...(main ?? trace(sql)), isCut: isCut || writes.length > 1 };
 }
 
-/** Empty if the scanner has not kept them all. */
+/** The fields that an HSET or HINCRBY assigns. Empty if the proxy has not kept all arguments. */
 function listHashFields({ name, args, argCount }: WriteCommand): TracedStatement['assigned'] {
   if (!/^(?:HM?SET$|HINCRBY)/.test(name) || args.length < argCount) return [];
   const oldValue = name.endsWith('SET') ? 'unused' : 'accumulated';
@@ -72,10 +78,13 @@ function classifyWrite({ name, args, isOpaque }: WriteCommand): StatementEffect 
   return effects.find(([form]) => form.test(name))?.[1] ?? 'set';
 }
 
+/** No `keys` unless the command names all keys that it touches. */
 function findCommandKeys({ name, args, argCount }: WriteCommand): Pick<TracedStatement, 'keys'> {
   if (/^FLUSH|^(?:SWAPDB|KEYS|SCAN|RL\.QUERY)$/.test(name)) return {};
   const isScript = /^(?:EVAL|FCALL)/.test(name);
-  const [from, length] = isScript ? [2, Number(args[1])] : [0, withSeveralKeys.test(name) ? argCount : 1];
+  // A script has the number of its keys as its second argument, and then the keys.
+  const from = isScript ? 2 : 0;
+  const length = isScript ? Number(args[1]) : withSeveralKeys.test(name) ? argCount : 1;
   const keys = args.slice(from, from + length);
   // A script that gets `order:*` as its key looks for the keys itself.
   const isKnown = keys.every((key) => wholeKey.test(key) && !(isScript && key.includes('*')));
