@@ -30,10 +30,15 @@ export class ByteBuffer {
   }
 }
 
-/** Joins the output of one turn into one write. A chunk that passes unchanged is not copied. */
+/**
+ * Joins the bytes that are added between two flushes into one write. Adjacent ranges of one chunk are merged: after
+ * `add(chunk, 0, 5)` and `add(chunk, 5, 9)`, `flush` writes a view of the chunk, and nothing is copied.
+ */
 export class ByteOutbox {
   readonly #write: (bytes: Uint8Array) => void;
+  /** Copies of all that was added before the latest range. */
   readonly #earlier = new ByteBuffer();
+  /** The latest range, from `#from` to `#to`. It is copied only if a range follows that does not continue it. */
   #chunk: Uint8Array = none;
   #from = 0;
   #to = 0;
