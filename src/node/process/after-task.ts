@@ -1,11 +1,12 @@
 let due: (() => void)[] = [];
 
 /**
- * Calls `work` in a microtask, so after the current turn. All calls share one microtask, because Node.js creates an
- * async resource for each, and a turn answers many clients.
+ * Calls `work` in a microtask, so after the code that is running now. All calls share one microtask, because Node.js
+ * creates an async resource for each, and one batch of requests can have replies for many clients.
  */
 export function afterTask(work: () => void): void {
-  if (due.push(work) === 1) queueMicrotask(runDue);
+  due.push(work);
+  if (due.length === 1) queueMicrotask(runDue);
 }
 
 function runDue(): void {

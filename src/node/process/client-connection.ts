@@ -1,3 +1,12 @@
+/**
+ * Serves one Redis client of a built-in node: parses its commands, runs them, and writes the replies.
+ *
+ * Commands run as they arrive, and replies leave in the order of the commands. If a client pipelines `SET x 1` and `PING`,
+ * and the SET must wait for replication, the PING runs at once, but its PONG waits for the OK.
+ *
+ * A client that has closed only its own side (FIN) still gets its replies, so that `printf … | nc` works. A client that
+ * gives up must therefore reset the connection; its queued requests are then dropped.
+ */
 import type { Socket } from 'node:net';
 import { isWrite, type Outcome } from '../../replication/requests/request.ts';
 import type { Guest } from '../../lib/crowd.ts';
@@ -17,7 +26,7 @@ import { ReplyOrder, type Slot } from './reply-order.ts';
 import { error, type Reply } from './resp-value.ts';
 import { messageOf } from '../../lib/text.ts';
 
-/** A connection is not read while it is at one of these limits. */
+/** A connection is not read while it is at one of these limits. An *open* command is one whose reply has not left yet. */
 const limits = { open: 1024, openBytes: 16 * 1024 * 1024, unreadBytes: 16 * 1024 * 1024 };
 /** After the last reply a socket stays open this long, and its input is ignored. Closing at once can lose the reply. */
 const lingerMs = 1000;
@@ -40,11 +49,7 @@ export interface ClientConnectionOptions {
   onClose(connection: ClientConnection): void;
 }
 
-/**
- * The connection of one client. Commands run as they arrive (but see `KeyOrder`), and replies leave in the order of the
- * commands. So a write that waits for its copies delays later replies, but not later commands. A client that has ended
- * only its own side (FIN) still gets its replies.
- */
+/** `Requester`, `Guest` and `Holder` are its roles in the request queue, the limit on clients, and the limit on their memory. */
 export class ClientConnection implements Requester, Guest, Holder {
   readonly #options: ClientConnectionOptions;
   readonly #parser = new RespParser(new ByteFeed());
@@ -70,12 +75,12 @@ export class ClientConnection implements Requester, Guest, Holder {
       this.#heardAt = arrivals;
       this.#parser.push(chunk);
       memory.grow(chunk.length);
-      this.#pump();
+      this.#runCommands();
     });
     socket.on('drain', () => this.#flush());
     socket.on('end', () => {
       this.#inputEnded = true;
-      this.#pump();
+      this.#runCommands();
     });
     // 'close' follows.
     socket.on('error', () => undefined);
@@ -98,6 +103,7 @@ export class ClientConnection implements Requester, Guest, Holder {
     return this.#heardAt;
   }
 
+  /** The client waits for a reply, so a new client must not take its place. */
   get waits(): boolean {
     return this.#replies.open > 0 || this.#options.socket.writableLength > 0;
   }
@@ -110,6 +116,7 @@ export class ClientConnection implements Requester, Guest, Holder {
     return this.#replies.openBytes;
   }
 
+  /** The node has too many clients, and this one has been quiet longest. */
   giveWay(): void {
     this.#reset('too-many-clients');
   }
@@ -121,6 +128,7 @@ export class ClientConnection implements Requester, Guest, Holder {
     this.#flushSoon();
   }
 
+  /** All clients together use too much memory. One that does not read its replies would not read an error either. */
   endForMemory(): void {
     if (this.#unreadBytes > this.#parser.heldBytes) return this.#reset('client-memory');
     this.#parser.clear();
@@ -143,12 +151,13 @@ export class ClientConnection implements Requester, Guest, Holder {
     return this.#options.socket.writableLength + this.#replies.heldBytes;
   }
 
-  #pump(): void {
+  /** Runs the commands that have arrived, until a limit is reached. */
+  #runCommands(): void {
     while (!this.#ending && !this.#closed) {
-      if (!this.#hasRoom()) {
+      if (!this.#canTakeCommand()) {
         this.#writeReady();
         this.#flushSoon();
-        if (!this.#hasRoom()) {
+        if (!this.#canTakeCommand()) {
           this.#stall();
           break;
         }
@@ -162,11 +171,11 @@ export class ClientConnection implements Requester, Guest, Holder {
       else if (parsed.inline && isHttp(parsed.args)) this.#reset('http-on-client-port');
       else this.#execute(parsed.args, parsed.bytes);
     }
-    // Usually the commands wait for a turn, and their answers cause the flush.
+    // Usually the commands wait for a turn, and their replies cause the flush.
     if (this.#ending || !this.#replies.isWaiting) this.#flushSoon();
   }
 
-  #hasRoom(): boolean {
+  #canTakeCommand(): boolean {
     const { open, openBytes } = this.#replies;
     if (open === 0) return this.canTakeReplies;
     if (open >= limits.open || openBytes >= limits.openBytes || this.#options.memory.full) return false;
@@ -195,43 +204,48 @@ export class ClientConnection implements Requester, Guest, Holder {
     this.#ending = true;
   }
 
+  /** A command first gets its `slot` in the order of replies. An error fills the slot at once. */
   #execute(args: readonly string[], bytes: number): void {
     const { commands } = this.#context;
     const slot = this.#replies.add(bytes);
-    const row = commands.get(args[0]!) ?? commands.get(args[0]!.toUpperCase());
-    const wrong = findCommandError(row, args);
-    const texts = row?.takesBytes ? args : decodeTexts(args);
-    if (this.#context.session.inMulti && !row?.inMulti) this.#fill(slot, error(multiRefusal));
+    const command = commands.get(args[0]!) ?? commands.get(args[0]!.toUpperCase());
+    const commandError = findCommandError(command, args);
+    const texts = command?.takesBytes ? args : decodeTexts(args);
+
+    if (this.#context.session.inMulti && !command?.inMulti) this.#fill(slot, error(multiRefusal));
     else if (bytes > clientMemory.small && this.#options.memory.full)
       this.#fill(slot, error(formatOverload(this.#options.node, openFull)));
-    else if (row === undefined || wrong !== null) this.#fill(slot, error(wrong!));
+    else if (command === undefined || commandError !== null) this.#fill(slot, error(commandError!));
     else if ('refusal' in texts) this.#fill(slot, error(texts.refusal));
-    else if (row.afterEarlier && this.#replies.open > 1) {
-      slot.deferred = () => this.#run(row, texts.slice(1), slot, bytes);
-    } else this.#run(row, texts.slice(1), slot, bytes);
-    if (row?.closes) this.#ending = true;
+    else if (command.afterEarlier && this.#replies.open > 1) {
+      slot.deferred = () => this.#run(command, texts.slice(1), slot, bytes);
+    } else this.#run(command, texts.slice(1), slot, bytes);
+    if (command?.closes) this.#ending = true;
   }
 
-  #run(row: RespCommand, args: readonly string[], slot: Slot, bytes: number): void {
-    let answer;
+  #run(command: RespCommand, args: readonly string[], slot: Slot, bytes: number): void {
+    let result;
     try {
-      answer = row.run(args, this.#context);
+      result = command.run(args, this.#context);
     } catch (failure) {
       // Some commands read the store here. A request to the replica fails later, in its turn.
-      answer = error(`REFUSED turn-failed ${messageOf(failure)}`);
+      result = error(`REFUSED turn-failed ${messageOf(failure)}`);
     }
-    if (answer.kind === 'ask') this.#ask(answer, slot, bytes);
-    else this.#fill(slot, answer);
+    if (result.kind === 'ask') this.#submitRequest(result, slot, bytes);
+    else this.#fill(slot, result);
   }
 
-  #ask(ask: Ask, slot: Slot, bytes: number): void {
+  /** Queues a request for the replica of its shard. The outcome fills the slot later. */
+  #submitRequest(ask: Ask, slot: Slot, bytes: number): void {
     const { node } = this.#options;
     const { version } = this.#context.session;
     const route = routeOf(ask.op, node.shards, ask.shard);
+    // The keys are in several shards.
     if (route === 'apart') {
       this.#fill(slot, error(formatFailure(crossShard, node.self, node.clientPorts)));
       return;
     }
+
     const shard = route === 'every' ? 0 : route;
     const answer = (outcome: Outcome): void => {
       if (this.#closed) return;
@@ -276,10 +290,10 @@ export class ClientConnection implements Requester, Guest, Holder {
     if (this.#closed) return;
     this.#writeReady();
     if (this.canTakeReplies) this.#options.onRoom(this);
-    if (this.#stalled && !this.#ending && this.#hasRoom()) {
+    if (this.#stalled && !this.#ending && this.#canTakeCommand()) {
       this.#stalled = false;
       this.#options.socket.resume();
-      this.#pump();
+      this.#runCommands();
     } else if (this.#ending && this.#replies.open === 0) this.#finish();
   }
 
@@ -311,8 +325,8 @@ function isHttp(line: readonly string[]): boolean {
 }
 
 /** The text of an error reply when the command is unknown or has a wrong number of arguments; else null. */
-function findCommandError(row: RespCommand | undefined, args: readonly string[]): string | null {
-  return row === undefined ? formatUnknownCommand(args) : findArityError(row, args.length - 1);
+function findCommandError(command: RespCommand | undefined, args: readonly string[]): string | null {
+  return command === undefined ? formatUnknownCommand(args) : findArityError(command, args.length - 1);
 }
 
 function formatUnknownCommand(args: readonly string[]): string {

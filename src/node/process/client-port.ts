@@ -1,3 +1,10 @@
+/**
+ * Accepts the Redis clients of a built-in node on 127.0.0.1, and puts their requests into one queue for each shard.
+ *
+ * A node can open additional ports (*listeners*, as in Kafka), one for each region that has clients. In a `READONLY` error
+ * and in `RL.WHO`, each port names the leader by its address for that region. So a redirect leads over the client's own
+ * links, although the node knows nothing about links.
+ */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Outcome, RequestId } from '../../replication/requests/request.ts';
 import { afterTask } from './after-task.ts';
@@ -15,14 +22,14 @@ import { respCommands } from './resp-commands/commands.ts';
 export interface ClientPortOptions {
   readonly node: ServedNode;
   readonly counters: Counters;
-  /** Decides when requests may be taken. */
+  /** Decides when requests may be taken from the queues, for the fault `limit`. */
   readonly gate: RequestGate;
-  /** The largest number of connections at a time. */
+  /** Beyond this many connections, a new client replaces the one that has been quiet longest and waits for no reply. */
   readonly maxClients: number;
-  /** See `Mode.keepsOrder`. */
+  /** The replica finishes requests in their order. If not, a `KeyOrder` delays those of one connection on the same key. */
   readonly keepsOrder: boolean;
   nextRequestId(): RequestId;
-  /** A request for that shard waits for a turn. */
+  /** A request has joined the queue of that shard. */
   onRequest(shard: number): void;
   /** Called when a replica has answered a request. */
   readonly onAnswer?: AnswerListener;
@@ -30,7 +37,6 @@ export interface ClientPortOptions {
 
 const stoppingRefusal: Outcome = { type: 'refused', code: 'node-stopping' };
 
-/** Serves clients over RESP, on ports of 127.0.0.1. */
 export class ClientPort {
   /** The requests to the replica of each shard. */
   readonly requests: readonly RequestQueue[];
@@ -63,7 +69,7 @@ export class ClientPort {
     return listenLocally(server);
   }
 
-  /** The number of requests that wait for a turn, and how long the oldest has waited. */
+  /** The number of requests that wait in the queues, and how long the oldest has waited. */
   queued(): { readonly requests: number; readonly oldestMs: number } {
     const queued = this.requests.map((requests) => requests.queued());
     return {
@@ -76,7 +82,7 @@ export class ClientPort {
     return this.#connections.size;
   }
 
-  /** Answers `unknown` to requests that a turn has taken, and refuses the others. Then ends every connection. */
+  /** Replies `UNKNOWN` to the requests that a replica has taken, and `REFUSED` to the others. Then ends every connection. */
   stop(): void {
     this.#stopping = true;
     for (const server of this.#servers) server.close();
@@ -127,7 +133,7 @@ export class ClientPort {
     else this.#add(from, route, submitted);
   }
 
-  /** Submits the request to each shard, and answers with the sum. */
+  /** Submits the request to each shard, and replies with the sum, as DBSIZE needs. */
   #submitToEvery(from: ClientConnection, { request, bytes, answer }: Submitted): void {
     const outcomes: Outcome[] = [];
     const collect = (outcome: Outcome): void => {
@@ -150,8 +156,8 @@ export class ClientPort {
 }
 
 /**
- * Calls `end` after the answer, in a microtask. When the node stops, it answers each request as soon as it is
- * submitted, and a long row of calls within calls would overflow the stack.
+ * Calls `end` after the reply, in a microtask. A stopping node replies to each request as soon as it is submitted, and `end`
+ * submits the next one. A long chain of such calls would overflow the stack.
  */
 function endingWith(submitted: Submitted, end: () => void): Submitted {
   const answer = (outcome: Outcome): void => {

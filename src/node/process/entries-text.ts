@@ -1,22 +1,28 @@
+/**
+ * Formats the log entries in a message between nodes as JSON, with each entry's body on a line of its own:
+ *
+ *     [{"at":…,"chain":…,"wall":…,"body":
+ *     {…}
+ *     }]
+ *
+ * A follower needs the text of each body, to hash and store it. JSON has no other line breaks, so the follower can cut that
+ * text out of the message, and need not serialize the parsed body again.
+ */
 import { bodyText, type Entry } from '../../replication/log/entry.ts';
 import { BodyText } from '../../replication/log/entry-caches.ts';
 
-/**
- * A list of entries as JSON. Each body has a line of its own, and JSON has no other line breaks. So the receiver finds
- * the text that it needs for the chain hash and for its log, and does not have to make it again.
- */
 export function formatEntries(entries: readonly Entry[]): string {
   let text = '';
   for (const { at, chain, wall, writes, body } of entries) {
     const position = `{"epoch":{"number":${at.epoch.number},"disk":${at.epoch.disk}},"index":${at.index}}`;
-    const identified = writes === undefined ? '' : `,"writes":${JSON.stringify(writes)}`;
+    const writesField = writes === undefined ? '' : `,"writes":${JSON.stringify(writes)}`;
     if (text !== '') text += ',';
-    text += `{"at":${position},"chain":${chain},"wall":${wall}${identified},"body":\n${bodyText(body)}\n}`;
+    text += `{"at":${position},"chain":${chain},"wall":${wall}${writesField},"body":\n${bodyText(body)}\n}`;
   }
   return `[${text}]`;
 }
 
-/** `entries` were just parsed from the message `text`. Earlier releases send it in one line; then nothing happens. */
+/** Caches the text of each body. `entries` were just parsed from `text`. Earlier releases send one line; then nothing is cached. */
 export function keepBodyTexts(entries: unknown, text: string): void {
   if (!Array.isArray(entries)) return;
   const lines = text.split('\n');

@@ -1,3 +1,10 @@
+/**
+ * Encodes the messages between nodes as frames, and decodes them from a stream of chunks. A heartbeat is one frame: a
+ * header of 14 bytes (see `frame.ts`) and the message as JSON. A message of 2.5 MiB is split into three consecutive frames.
+ *
+ * Bodies are JSON so that people can read them in the proxy's log. Another codec would be less than 1.3 times as fast,
+ * while sending several frames in one write is 3 to 5 times as fast.
+ */
 import { crc32 } from 'node:zlib';
 import type { Entry } from '../../replication/log/entry.ts';
 import {
@@ -35,8 +42,8 @@ export type Decoded =
   | { readonly type: 'fault'; readonly kind: FrameFaultKind; readonly detail: string };
 
 /**
- * Encodes a message as frames, to be sent in order on one lane. For the first shard the body is the message. For
- * another it is `{"shard":1,"message":…}`, so that the checksum covers the shard too. A node that records begins
+ * Encodes a message as frames, to be sent in order on one connection. For the first shard the body is the message. For
+ * another it is `{"shard":1,"message":…}`, so that the checksum covers the shard too. A node that records messages begins
  * the body with `sentUs`, which identifies the message. Throws a RangeError above `maxMessageBytes`.
  */
 export function encodeFrames(message: Message, shard = 0, sentUs: number | null = null): readonly Buffer[] {
@@ -44,12 +51,14 @@ export function encodeFrames(message: Message, shard = 0, sentUs: number | null 
   const pieces = shard === 0 ? json : [`{"shard":${shard},"message":`, ...json, '}'];
   let bodyBytes = sentUs === null ? 0 : stampBytes;
   for (const piece of pieces) bodyBytes += Buffer.byteLength(piece);
+
   const { number } = messageClasses[message.class];
   if (bodyBytes <= maxBodyBytes) {
     const frame = Buffer.allocUnsafe(frameHeaderBytes + bodyBytes);
     writeBody(frame, frameHeaderBytes, pieces, sentUs);
     return [sealFrame(frame, number, 0, 1)];
   }
+
   if (bodyBytes > maxMessageBytes) {
     throw new RangeError(`the ${message.class} has ${bodyBytes} bytes; the limit is ${maxMessageBytes}`);
   }
@@ -92,6 +101,7 @@ function splitBody(body: Buffer, classNumber: number): readonly Buffer[] {
   });
 }
 
+/** Writes the header before the body: length, version, class, part, parts and checksum. */
 function sealFrame(frame: Buffer, classNumber: number, part: number, parts: number): Buffer {
   frame.writeUInt32BE(frame.length - 4, 0);
   frame[4] = frameVersion;
@@ -139,12 +149,14 @@ export class FrameDecoder {
   #readFrame(): Decoded | 'part' | null {
     const feed = this.#feed;
     if (!feed.ensure(frameHeaderBytes)) return null;
+
     const header = readFrameHeader(feed.bytes, feed.offset)!;
-    const wrong = frameFault(header);
-    if (wrong !== null) return fault('frame-header', wrong);
+    const headerFault = frameFault(header);
+    if (headerFault !== null) return fault('frame-header', headerFault);
     const messageClass = classOfNumber(header.classNumber);
     if (messageClass === undefined) return fault('frame-class', `class ${header.classNumber}`);
     if (!this.#isNextPart(header)) return fault('frame-part', `part ${header.part} of ${header.parts}`);
+
     if (!feed.ensure(header.frameBytes)) return null;
     const body = feed.bytes.subarray(feed.offset + frameHeaderBytes, feed.offset + header.frameBytes);
     feed.offset += header.frameBytes;

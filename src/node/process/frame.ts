@@ -5,7 +5,7 @@
  *
  * The class is in the header, so that the proxy can count and select frames without parsing bodies. The body is JSON in
  * UTF-8. A body over 1 MiB is split into consecutive frames of one lane; a message has at most 64 MiB.
- * A node that records puts a stamp before the JSON: u8 1 | f64 time of sending.
+ * A node that records its messages puts a stamp before the JSON, which identifies the message: u8 1 | f64 time of sending.
  */
 export const frameVersion = 1;
 /** The size of a frame without its body. */

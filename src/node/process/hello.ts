@@ -5,7 +5,10 @@ import type { Message } from '../../replication/protocol.ts';
 /** The version of the protocol between nodes. Frames have their own version. */
 export const transportProtocol = 1;
 
-/** The first frame of a connection, which identifies the sender. The sender does not wait for an answer. */
+/**
+ * The first frame of a connection between nodes, which identifies the sender. It gets no reply: the sender would have to
+ * wait for one, so a cut in one direction would stop both. Only a message on the reverse link proves anything.
+ */
 export interface Hello extends Message {
   readonly class: 'hello';
   readonly protocol: number;
@@ -63,7 +66,10 @@ export interface Incarnation {
   readonly boot: number;
 }
 
-/** The later incarnation is the larger one: a new disk of a node has a higher id, and a new boot a higher number. */
+/**
+ * The later incarnation is the larger one. The disk comes first, because each new disk has a higher id and counts its boots
+ * from 1.
+ */
 export function compareIncarnations(a: Incarnation, b: Incarnation): number {
   return a.disk - b.disk || a.boot - b.boot;
 }

@@ -1,3 +1,10 @@
+/**
+ * Holds the messages from other nodes until the replica takes them, in one queue for each shard, peer and *lane* (one of
+ * the three connections to a peer: `ctl`, `log` or `bulk`). The peers of a lane are served round-robin.
+ *
+ * An *incarnation* is one run of a peer's process. If n2 restarts and connects again while messages of its earlier run
+ * still wait here, those are dropped.
+ */
 import { lanes, type Lane } from '../../replication/messages/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Clock } from '../../replication/turn.ts';
@@ -6,7 +13,7 @@ import { compareIncarnations, type Incarnation } from './hello.ts';
 import { MessageQueue, type Queued } from './message-queue.ts';
 import type { Source, TakenInput } from './source.ts';
 
-/** A connection is not read while its peer and lane are at one of these limits. */
+/** A connection is not read while one of its queues is at one of these limits. So one slow shard delays the others. */
 const limits = { messages: 1024, bytes: 1024 * 1024 };
 
 export interface Received extends Queued, Incarnation {}
@@ -18,10 +25,6 @@ interface PeerQueue {
   resume: (() => void) | null;
 }
 
-/**
- * The received messages that wait for a turn, by shard, lane and peer. Each lane of a shard is a source of inputs. It
- * serves its peers in turn, and drops messages from an earlier incarnation of a peer.
- */
 export class Inbox {
   /** The lanes of each shard. */
   readonly #lanes: readonly Readonly<Record<Lane, LaneInbox>>[];
@@ -46,14 +49,15 @@ export class Inbox {
   }
 
   /** Whether `from` has connected with a later incarnation than this one. */
-  isStale(from: NodeId, of: Incarnation): boolean {
+  isStale(from: NodeId, incarnation: Incarnation): boolean {
     const newest = this.#newest.get(from);
-    return newest !== undefined && compareIncarnations(of, newest) < 0;
+    return newest !== undefined && compareIncarnations(incarnation, newest) < 0;
   }
 
   /** Makes all earlier incarnations of `from` stale. */
-  recordIncarnation(from: NodeId, of: Incarnation): void {
-    if (!this.isStale(from, of)) this.#newest.set(from, { disk: of.disk, boot: of.boot });
+  recordIncarnation(from: NodeId, incarnation: Incarnation): void {
+    if (!this.isStale(from, incarnation))
+      this.#newest.set(from, { disk: incarnation.disk, boot: incarnation.boot });
   }
 
   /** When it returns false, do not read the connection until the inbox calls `resume`. */
@@ -93,7 +97,7 @@ class LaneInbox implements Source {
     for (let tried = 0; tried < this.#peers.length; tried += 1) {
       const peer = this.#peers[this.#nextPeer % this.#peers.length]!;
       this.#nextPeer += 1;
-      const item = this.#shiftFresh(peer);
+      const item = this.#shiftCurrent(peer);
       if (item === undefined) continue;
       const { message, disk, boot, bytes } = item;
       return { input: { type: 'message', from: peer.from, disk, boot, message, now, wall }, bytes };
@@ -101,12 +105,14 @@ class LaneInbox implements Source {
     return null;
   }
 
-  #shiftFresh(peer: PeerQueue): Received | undefined {
+  #shiftCurrent(peer: PeerQueue): Received | undefined {
     let item = peer.queue.shift();
     while (item !== undefined && this.#isStale(peer.from, item)) {
       this.#counters.count('stale-message');
       item = peer.queue.shift();
     }
+
+    // Reading resumes below half of the limits.
     if (peer.queue.size * 2 < limits.messages && peer.queue.bytes * 2 < limits.bytes) {
       const { resume } = peer;
       peer.resume = null;

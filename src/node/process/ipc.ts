@@ -57,7 +57,7 @@ export interface NodeInit {
   readonly clientPorts: Readonly<Record<NodeId, number>>;
   /**
    * Additional client ports to open, by name. Clients at such a port reach the members at other ports than
-   * `clientPorts`, so their answers name the ports given here.
+   * `clientPorts`, so their replies name the ports given here.
    */
   readonly listeners?: Readonly<Record<string, Readonly<Record<NodeId, number>>>>;
   /** The largest number of client connections at a time; 10,000 by default. */

@@ -1,3 +1,11 @@
+/**
+ * Sends the messages of one *lane* to one peer. A node has a TCP connection for each lane: `ctl` for heartbeats and acks,
+ * `log` for writes, and `bulk` for copies of data. So a heartbeat never waits behind a snapshot.
+ *
+ * It dials when there is a message to send, and dials again only after an error or a close. It has no timeout, because a link
+ * that a fault holds is not dead. No message is sent twice: those written to a lost connection are lost. Queued messages
+ * leave on the next connection, so that the peer sees the gap sooner, and asks again before the leader's next probe.
+ */
 import { connect, type Socket } from 'node:net';
 import type { Rng } from '../../lib/rng.ts';
 import type { Lane } from '../../replication/messages/message-class.ts';
@@ -11,7 +19,7 @@ import { MessageQueue, type Queued } from './message-queue.ts';
 import type { MessageRecorder } from './recording/message-recorder.ts';
 
 /**
- * The largest number of bytes in a queue, for each shard. All lanes to a peer together stay under 1.5 MiB, even if
+ * The limit for a queue and its socket, for each shard. All lanes to a peer together stay under 1.5 MiB, even if
  * `bulk` has a chunk of 256 KiB that is larger as JSON: an empty queue accepts any message.
  */
 const queueLimitBytes: Readonly<Record<Lane, number>> = {
@@ -47,23 +55,19 @@ interface Outgoing extends Queued {
   readonly sentUs: number | null;
 }
 
-/**
- * Sends the messages of one lane to one peer. It dials when there is a message to send, and writes while the socket
- * needs no drain. It dials again only after an error or a close, never after a timeout, because a held link is not a
- * dead one. Messages written to a lost connection are not sent again; messages in the queue are.
- */
 export class LaneSender {
   readonly #options: LaneSenderOptions;
   readonly #queue = new MessageQueue<Outgoing>();
   /** The remaining frames of a message whose first frames were written to the current connection. */
   #remaining: Buffer[] = [];
-  /** The first and the last message that were written to the current connection. */
+  /** For the recording: the times of the first and the last message that were written to the current connection. */
   #firstUs: number | null = null;
   #lastUs: number | null = null;
   #socket: Socket | null = null;
   #connected = false;
   #connectedAt = 0;
   #failures = 0;
+  /** The earliest time for the next dial. */
   #notBefore = 0;
   #redial: NodeJS.Timeout | null = null;
   #flushing = false;
@@ -92,6 +96,7 @@ export class LaneSender {
       this.#options.counters.count('message-too-large');
       return this.#noteUnsent('dropped', sentUs);
     }
+
     const bytes = frames.reduce((sum, frame) => sum + frame.length, 0);
     if (!this.#makeRoom(bytes)) return this.#noteUnsent('dropped', sentUs);
     // The queue needs only the class. The whole message would take as much memory again as its frames.
@@ -137,7 +142,7 @@ export class LaneSender {
     if (this.#socket === null) this.#dialWhenDue();
     else if (this.#connected && !this.#flushing) {
       this.#flushing = true;
-      // A microtask runs after the current turn, so all messages of the turn leave in one write.
+      // A microtask runs after the replica's current batch of inputs, so all its messages leave in one write.
       queueMicrotask(() => {
         this.#flushing = false;
         this.#flush();
@@ -220,9 +225,12 @@ export class LaneSender {
     // If this node has closed the connection itself, its messages may still arrive.
     if (this.#firstUs !== null && !this.#closed) recorder?.noteBroken(to, lane, this.#firstUs, this.#lastUs!);
     this.#firstUs = null;
-    const cap = Math.min(backoffMs.max, backoffMs.min * 2 ** this.#failures);
+
+    // Exponential backoff with jitter. The rng is seeded, so a repeated run draws the same delays.
+    const maxDelayMs = Math.min(backoffMs.max, backoffMs.min * 2 ** this.#failures);
+    const minDelayMs = Math.max(backoffMs.min, maxDelayMs / 2);
     this.#failures = Math.min(this.#failures + 1, 16);
-    this.#notBefore = now + this.#options.rng.between(Math.max(backoffMs.min, cap / 2), cap);
+    this.#notBefore = now + this.#options.rng.between(minDelayMs, maxDelayMs);
     if (this.#queue.size > 0) this.#dialWhenDue();
   }
 }

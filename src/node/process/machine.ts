@@ -1,3 +1,8 @@
+/**
+ * The clock and the disk of a node process, with the faults that the supervisor has set (its `conditions`). Under `disk n1
+ * slow 20ms`, for example, each commit blocks the process for 20 ms: nothing else runs, not even heartbeats. `hit` counts
+ * each effect of a fault, and the node's reports contain these counts.
+ */
 import type { NodeConditions } from '../../faults/conditions.ts';
 import { FaultyMachine } from '../../faults/machine.ts';
 import type { DiskState } from '../store/disk.ts';
@@ -10,8 +15,8 @@ function sleep(ms: number): void {
   Atomics.wait(neverNotified, 0, 0, ms);
 }
 
-/** The machine of a node process, with the faults in force. It counts the effects of each. */
 export class Machine extends FaultyMachine {
+  /** The store calls these hooks. */
   readonly disk: DiskState = {
     isFull: () => {
       if (!this.conditions.diskFull) return false;

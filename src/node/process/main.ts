@@ -28,7 +28,7 @@ const machine = new Machine();
 let node: RunningNode | null = null;
 /** The same node, but already while it opens its ports. */
 let createdNode: RunningNode | null = null;
-/** A change can arrive while the mode is loaded. */
+/** The latest list of members. A change can arrive while the code of the mode is loading. */
 let announced: MemberAddresses | null = null;
 let watch: StoreWatch | null = null;
 let started = false;
@@ -79,8 +79,10 @@ async function startNode(init: NodeInit): Promise<void> {
       wall: () => machine.clock.wall(),
     },
   });
-  const watching = new StoreWatch(stores);
-  if (init.auditFirst === true) watching.isSound(firstAuditMs);
+  const storeWatch = new StoreWatch(stores);
+  // A node does not run on a store that another program has changed. If the audit finds that here, the start fails. If it
+  // finds it later, the node exits, and the event `exited` gives the reason.
+  if (init.auditFirst === true) storeWatch.isSound(firstAuditMs);
   const starting = new RunningNode(
     { ...init, ...announced, type: 'init' },
     {
@@ -94,7 +96,7 @@ async function startNode(init: NodeInit): Promise<void> {
   createdNode = starting;
   const opened = await starting.start();
   node = starting;
-  watch = watching;
+  watch = storeWatch;
   sendMessage({ type: 'ready', ...opened });
   for (const id of pendingProbes.splice(0)) answerProbe(id);
 }

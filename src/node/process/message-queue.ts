@@ -8,10 +8,12 @@ export interface Queued {
 }
 
 /**
- * The messages of one lane between two nodes, oldest first. Sender and receiver both use it. A new message of a
- * `latest` class removes the previous one of its class and shard, unless a message of an `each` class of that shard is
- * between them. The new message goes to the end, so no message overtakes another. So a held link keeps one heartbeat
- * and one ack, not a thousand.
+ * The queued messages of one connection between two nodes, oldest first. Sender and receiver both use it.
+ *
+ * Of some classes, such as heartbeats and acks, only the `latest` message matters, so a new one removes the previous one of
+ * its class and shard. While a fault holds a link, its queue thus has one heartbeat, not a thousand. The new message goes
+ * to the end, so none overtakes another. Nothing is removed across a message of that shard whose class keeps `each` one: in
+ * the queue `ack, subscribe, ack`, the two acks belong to different subscriptions.
  */
 export class MessageQueue<T extends Queued> {
   /** `shift` clears an item instead of moving the others, so that the memory of a sent message is freed at once. */

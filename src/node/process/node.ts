@@ -1,3 +1,8 @@
+/**
+ * Puts a built-in node together. Each shard has its own store, replica and queues, in a `ReplicaHost`. The shards share the
+ * rest: the connections to other nodes (`Transport`), the port for clients (`ClientPort`), the limit on requests
+ * (`Throttle`), and the machine with its clock and disk. A message or request that arrives wakes the host of its shard.
+ */
 import { createRng } from '../../lib/rng.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
 import type { OperatorCommand, ShutDownOrder } from '../../replication/protocol.ts';
@@ -28,7 +33,6 @@ export interface NodeParts {
 /** When a node stops, its clients have this long to read their last replies. */
 const lastReplyMs = 200;
 
-/** A node: a replica of each shard, and the ports and the machine that they share. */
 export class RunningNode {
   readonly #init: NodeInit;
   readonly #parts: NodeParts;
@@ -51,6 +55,7 @@ export class RunningNode {
     // Each boot has its own seed, which is the same when a run is repeated.
     const rng = createRng(`${init.cluster}/${init.self}/${init.disk}/${this.#boot}`);
     const nextRequestId = (): RequestId => (this.#requestIds += 1);
+
     this.#recorder =
       init.recording && new MessageRecorder(init.recording, init.self, mode.notes, init.members.length);
     this.#transport = new Transport({
@@ -64,6 +69,7 @@ export class RunningNode {
       onMessage: (shard) => this.#hosts[shard]?.wake(),
       onOverflow: (to, lane) => this.#trace([{ name: 'send-dropped', fields: { to, lane } }]),
     });
+
     this.#throttle = new Throttle(machine, () => this.#wakeAll());
     this.#clients = new ClientPort({
       node: this.#createServedNode(),
@@ -75,6 +81,7 @@ export class RunningNode {
       onRequest: (shard) => this.#hosts[shard]?.wake(),
       onAnswer: (request, outcome) => this.#recorder?.noteAnswered(request, outcome),
     });
+
     this.#hosts = stores.map((store, shard) => {
       return new ReplicaHost({
         shard,
@@ -90,6 +97,8 @@ export class RunningNode {
         onShutDown: (order) => this.#parts.onShutDown(order),
       });
     });
+
+    // A fault has begun or ended.
     this.#removeListener = machine.onChange(() => {
       for (const host of this.#hosts) host.clockChanged();
       this.#throttle.update();
@@ -130,7 +139,7 @@ export class RunningNode {
     };
   }
 
-  /** Runs a command of the operator. `answer` is called once. */
+  /** Runs a command of the supervisor, such as a promotion. `answer` is called once. */
   operate(command: OperatorCommand, answer: (outcome: Outcome) => void, shard = 0): void {
     this.#hosts[shard]!.operate(command, answer);
   }
@@ -144,7 +153,7 @@ export class RunningNode {
     for (const host of this.#hosts) host.changeMembers({ members, configuration });
   }
 
-  /** Answers the open requests, gives clients time to read the replies, and closes the disk. */
+  /** Replies to the open requests, gives clients time to read the replies, and closes the disk. */
   async stop(): Promise<void> {
     this.#stopParts();
     await this.#clients.close(lastReplyMs);
@@ -171,9 +180,8 @@ export class RunningNode {
   }
 
   /**
-   * The throttle may let only one request pass, so the shard that was served longest ago is first. It can still miss the
-   * token, for example to a shard that is already awake for a heartbeat. It then stays first, whereas a plain rotation
-   * would send it to the back.
+   * Wakes the shards when the throttle opens. It may let only one request pass, so the shard that was served longest ago is
+   * first. If another shard still gets the token, this one stays first, whereas round-robin would send it to the back.
    */
   #wakeAll(): void {
     const { requests } = this.#clients;

@@ -1,3 +1,10 @@
+/**
+ * Accepts the connections from other nodes, and puts their messages into the inbox. It never writes to them.
+ *
+ * The first frame must be a *hello*, which names the peer and its *lane* (`ctl`, `log` or `bulk`). Until then the connection
+ * is a *stranger*. One connection is kept for each peer and lane: if n2 dials `log` again, the hello with the higher (disk,
+ * boot, dial) wins, and the other connection is closed. An invalid frame or hello also closes its connection, and is counted.
+ */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Lane } from '../../replication/messages/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -28,13 +35,9 @@ interface Accepted {
 
 /** The memory for a connection before its hello, which has a few hundred bytes. */
 const maxBytesBeforeHello = 64 * 1024;
-/** Limits the connections without a hello. There is no timeout, because a held link can delay the hello for long. */
+/** Limits the number of strangers. They have no timeout, because a fault that holds a link can delay a hello for any time. */
 const strangersPerMember = 8;
 
-/**
- * Accepts connections from other nodes, and only reads from them. It keeps one connection for each peer and lane, and
- * accepts no message before the hello. An invalid frame closes the connection and is counted.
- */
 export class Receiver {
   #options: ReceiverOptions;
   readonly #server: Server;
@@ -96,15 +99,17 @@ export class Receiver {
       this.#drop(accepted, hello);
       return;
     }
+
     const key = connectionKey(hello.from, hello.lane);
-    const present = this.#identified.get(key);
-    const older = present !== undefined && compareHellos(hello, present.hello!) <= 0;
-    if (older || this.#options.inbox.isStale(hello.from, hello)) {
+    const current = this.#identified.get(key);
+    const isOlder = current !== undefined && compareHellos(hello, current.hello!) <= 0;
+    if (isOlder || this.#options.inbox.isStale(hello.from, hello)) {
       this.#drop(accepted, 'hello-stale');
       return;
     }
+
     this.#options.inbox.recordIncarnation(hello.from, hello);
-    if (present !== undefined) this.#drop(present, 'replaced');
+    if (current !== undefined) this.#drop(current, 'replaced');
     accepted.hello = hello;
     this.#strangers.delete(accepted);
     this.#identified.set(key, accepted);
@@ -123,6 +128,7 @@ export class Receiver {
       this.#drop(accepted, 'hello-stale');
       return;
     }
+
     if (sentUs !== undefined) this.#options.recorder?.noteArrived(from, message.class, sentUs);
     const received = { message, shard, bytes, disk, boot };
     if (!inbox.push(from, lane, received, () => socket.resume())) socket.pause();

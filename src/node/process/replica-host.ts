@@ -1,3 +1,10 @@
+/**
+ * Connects the replica of one shard, which does no I/O, to the node's sockets.
+ *
+ * The replica takes its inputs in *turns*: batches that share one transaction of the store. Its output is a list of *effects*,
+ * which this file carries out after the commit. For a client's write at a leader, these may be a `send` to each follower and a
+ * `reply` to the client. The inputs are messages, requests of clients, timers, and the supervisor's *operator* commands.
+ */
 import { formatHash, hash48 } from '../../lib/hash.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
@@ -16,7 +23,7 @@ import { Fifo } from '../../lib/fifo.ts';
 import type { Source, TakenInput } from './source.ts';
 import { messageOf } from '../../lib/text.ts';
 
-type Announced = Pick<NodeInit, 'members' | 'configuration'>;
+type Membership = Pick<NodeInit, 'members' | 'configuration'>;
 
 export interface ReplicaHostOptions {
   readonly shard: number;
@@ -32,19 +39,18 @@ export interface ReplicaHostOptions {
   onShutDown(order: ShutDownOrder): void;
 }
 
-/** Runs the replica of one shard: feeds it inputs in turns, and applies the effects of each turn. */
 export class ReplicaHost {
   readonly #options: ReplicaHostOptions;
   readonly #operators = new OperatorQueue();
   readonly #host: TurnHost;
   readonly #loop: TurnLoop;
   #status: ReplicaStatus | null = null;
-  #announced: Announced;
+  #membership: Membership;
 
   constructor(options: ReplicaHostOptions) {
     const { shard, store, clock, transport, requests, rng } = options;
     this.#options = options;
-    this.#announced = options.init;
+    this.#membership = options.init;
     this.#host = new TurnHost({
       store,
       create: () => this.#createReplica(rng),
@@ -53,6 +59,7 @@ export class ReplicaHost {
     this.#loop = new TurnLoop({
       host: this.#host,
       clock,
+      // Operator commands and control messages, such as heartbeats, go before data.
       first: [this.#operators, transport.lane('ctl', shard)],
       rest: [transport.lane('log', shard), transport.lane('bulk', shard), requests],
       prefersNewTurn: (input) =>
@@ -88,10 +95,10 @@ export class ReplicaHost {
     this.#loop.wake();
   }
 
-  /** The answer does not matter: after a turn that fails, a new replica starts with these members. */
-  changeMembers(announced: Announced): void {
-    this.#announced = announced;
-    const { members: nodes, configuration } = announced;
+  /** The outcome is ignored: if this turn fails, the replica is created anew, and then starts with these members. */
+  changeMembers(membership: Membership): void {
+    this.#membership = membership;
+    const { members: nodes, configuration } = membership;
     this.operate(
       configuration === undefined ? { kind: 'members', nodes } : { kind: 'configure', ...configuration },
       () => {},
@@ -130,7 +137,7 @@ export class ReplicaHost {
   #createReplica(rng: Rng) {
     const { mode, store, init } = this.#options;
     const { self, options, token } = init;
-    const { members, configuration } = this.#announced;
+    const { members, configuration } = this.#membership;
     // Clients see this id, so it is far too short to reveal the token.
     const clusterId = formatHash(hash48(token)).slice(-6);
     return mode.create({
@@ -170,9 +177,10 @@ export class ReplicaHost {
           unreachable(effect);
       }
     }
+
     if (traces.length > 0) this.#options.onTrace(traces);
     for (const order of orders) this.#options.onShutDown(order);
-    // Answers follow the traces on the same channel, so that the supervisor has all events when it gets an answer.
+    // An operator's reply follows the traces on the same channel, so that the supervisor has all events by then.
     for (const { id, outcome } of replies) this.#operators.reply(id, outcome);
   }
 }

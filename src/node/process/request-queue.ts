@@ -1,3 +1,9 @@
+/**
+ * The requests of clients that wait for the replica of one shard. The replica takes them in *turns*: batches of one transaction.
+ *
+ * Each client has its own queue, so that a long pipeline cannot starve the others. Clients are served round-robin, up to 16
+ * requests in a row: if A has queued 100 requests and B one, the order is 16 of A, the one of B, and the rest of A.
+ */
 import type { Outcome, Request, RequestId } from '../../replication/requests/request.ts';
 import type { Clock } from '../../replication/turn.ts';
 import type { Counters } from './counters.ts';
@@ -31,7 +37,7 @@ interface WaitingRequest extends QueuedRequest {
   readonly since: number;
 }
 
-/** Decides when requests may be taken. */
+/** Decides when requests may be taken, for the fault `limit`. */
 export interface RequestGate {
   /** The rate of requests is limited. Then no client has several in a row. */
   readonly hasLimit: boolean;
@@ -43,14 +49,13 @@ export interface RequestGate {
 interface RequesterQueue {
   readonly requester: Requester;
   readonly requests: Fifo<WaitingRequest>;
-  /** It is in `#ready` or `#serving`. If it is not, but has requests, its client must read replies first. */
+  /** It is in `#ready` or is `#serving`. If it is not, but has requests, its client must read replies first. */
   ready: boolean;
 }
 
 /** The largest number of requests of one client in a row. Their replies then leave in one write. */
 const maxInARow = 16;
 
-/** The client requests that wait for a turn. Those of one client stay in order; clients are served in turn. */
 export class RequestQueue implements Source {
   readonly #counters: Counters;
   readonly #gate: RequestGate;
@@ -72,7 +77,7 @@ export class RequestQueue implements Source {
     this.#onAnswer = onAnswer;
   }
 
-  /** The number of clients whose requests can be taken; 0 while the gate is shut. */
+  /** The number of clients whose requests can be taken. It is 0 while the gate is shut, so that no empty turns run. */
   get waiting(): number {
     const queues = this.#ready.size + (this.#serving === null ? 0 : 1);
     return queues > 0 && this.#gate.isOpen() ? queues : 0;
@@ -119,21 +124,27 @@ export class RequestQueue implements Source {
       const queue = this.#serving ?? this.#ready.shift()!;
       this.#serving = null;
       queue.ready = false;
-      if (queue.requester.closed) this.#dropRequests(queue);
-      else if (queue.requester.canTakeReplies) {
-        const queued = queue.requests.shift()!;
-        this.#served += 1;
-        if (queue.requests.size === 0) this.#queues.delete(queue.requester);
-        else if (this.#served < maxInARow && !this.#gate.hasLimit) this.#serve(queue);
-        else this.#makeReady(queue);
-        this.#open.set(queued.id, queued);
-        this.#gate.pass(queued.since);
-        this.#lastTakenAt = now;
-        return {
-          input: { type: 'request', id: queued.id, request: queued.request, now, wall },
-          bytes: queued.bytes,
-        };
+
+      if (queue.requester.closed) {
+        this.#dropRequests(queue);
+        continue;
       }
+      // `resume` puts this client back once it has read its replies.
+      if (!queue.requester.canTakeReplies) continue;
+
+      const queued = queue.requests.shift()!;
+      this.#served += 1;
+      if (queue.requests.size === 0) this.#queues.delete(queue.requester);
+      else if (this.#served < maxInARow && !this.#gate.hasLimit) this.#serveAgain(queue);
+      else this.#makeReady(queue);
+
+      this.#open.set(queued.id, queued);
+      this.#gate.pass(queued.since);
+      this.#lastTakenAt = now;
+      return {
+        input: { type: 'request', id: queued.id, request: queued.request, now, wall },
+        bytes: queued.bytes,
+      };
     }
     return null;
   }
@@ -159,7 +170,7 @@ export class RequestQueue implements Source {
     }
   }
 
-  #serve(queue: RequesterQueue): void {
+  #serveAgain(queue: RequesterQueue): void {
     queue.ready = true;
     this.#serving = queue;
   }

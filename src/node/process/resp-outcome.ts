@@ -5,6 +5,7 @@ import type { Outcome, UnknownCode } from '../../replication/requests/request.ts
 /**
  * Outcomes other than `ok`, which clients get as error replies. The first word says whether the outcome is definite.
  * After `UNKNOWN` the operation may still happen; after any other word, `ERR` included, it did not and will not happen.
+ * A node never replies `TRYAGAIN`, `LOADING` or `MOVED`, because clients retry after these on their own.
  *
  *   READONLY n2 is a follower; the leader is n1 at 127.0.0.1:41001
  *   CLUSTERDOWN n2 knows no leader
@@ -22,26 +23,28 @@ export function formatFailure(failure: Failure, self: NodeId, ports: ClientPorts
   if (failure.type === 'unknown') {
     const at = failure.at === undefined ? '-' : formatPosition(failure.at);
     const { code, copies = '-', holders, result } = failure;
-    // The context covers all siblings, and there is no room for them here: a client may only get it if it misses none.
+    // A causal context covers all siblings, and an error has no room for them. So it is given only if the write left no
+    // other value.
     const hasOthers = result?.kind === 'siblings' && result.values.length > 1;
     const context = hasOthers ? undefined : failure.context;
-    const on = holders === undefined ? '' : `ON ${formatHolders(failure)} `;
+    const holdersField = holders === undefined ? '' : `ON ${formatHolders(failure)} `;
     // An error reply is one line, which a context need not be.
-    const seen = context === undefined ? '' : `CONTEXT ${Buffer.from(context).toString('base64url')} `;
-    return `UNKNOWN ${code} ${at} ${copies} ${on}${seen}it may have happened, or may yet`;
+    const contextField =
+      context === undefined ? '' : `CONTEXT ${Buffer.from(context).toString('base64url')} `;
+    return `UNKNOWN ${code} ${at} ${copies} ${holdersField}${contextField}it may have happened, or may yet`;
   }
   const { code, leader, detail, lost, suspects } = failure;
   if (code === 'no-leader') return `CLUSTERDOWN ${self} knows no leader`;
   if (code === 'not-leader') return formatRedirect(self, leader ?? null, ports);
   const where = lost === undefined ? '' : `${formatPosition(lost.token)} ${formatPosition(lost.forkedAt)} `;
   const suspected = suspects === undefined ? '' : `SUSPECTS ${suspects.join(',')} `;
-  const home = code === 'not-home' && leader ? `; ask ${leader} at 127.0.0.1:${ports[leader]}` : '';
-  return `REFUSED ${code} ${where}${suspected}${detail ?? sentences[code]}${home}`;
+  const redirect = code === 'not-home' && leader ? `; ask ${leader} at 127.0.0.1:${ports[leader]}` : '';
+  return `REFUSED ${code} ${where}${suspected}${detail ?? sentences[code]}${redirect}`;
 }
 
 type Holders = Pick<Extract<Outcome, { type: 'ok' }>, 'holders' | 'standIns'>;
 
-/** `n1,n4:n2`: the replica n1, and n4 as a stand-in for n2. */
+/** `n1,n4:n2`: the natural replica n1, and n4 as a fallback node (a stand-in) for the natural replica n2 (its `home`). */
 export function formatHolders({ holders = [], standIns = [] }: Holders): string {
   return [...holders, ...standIns.map(({ node, home }) => `${node}:${home}`)].join(',') || '-';
 }
@@ -180,7 +183,7 @@ function parseUnknown(text: string): Failure {
   };
 }
 
-/** Removes `name value` from the start of `words`, and answers the value. */
+/** Removes `name value` from the start of `words`, and returns the value. */
 function takeOption(words: string[], name: string): string | null {
   return words[0] === name && words.length > 1 ? words.splice(0, 2)[1]! : null;
 }

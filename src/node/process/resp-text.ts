@@ -12,16 +12,16 @@ export function decodeText(latin1: string): { readonly text: string } | { readon
   return isUtf8(bytes) ? { text: bytes.toString('utf8') } : { wrong: 'invalid UTF-8' };
 }
 
-/** Decodes all arguments, or answers the error reply about the first that is not text. */
+/** Decodes all arguments, or returns the error reply about the first that is not text. */
 export function decodeTexts(args: readonly string[]): readonly string[] | { readonly refusal: string } {
   if (args.every((arg) => plain.test(arg))) return args;
   const texts: string[] = [];
   for (const [i, arg] of args.entries()) {
-    const answer = decodeText(arg);
-    if ('wrong' in answer) {
-      return { refusal: `ERR argument ${i + 1} holds ${answer.wrong}; keys and values are text in UTF-8` };
+    const decoded = decodeText(arg);
+    if ('wrong' in decoded) {
+      return { refusal: `ERR argument ${i + 1} holds ${decoded.wrong}; keys and values are text in UTF-8` };
     }
-    texts.push(answer.text);
+    texts.push(decoded.text);
   }
   return texts;
 }

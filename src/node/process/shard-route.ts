@@ -1,10 +1,14 @@
+/**
+ * Chooses the shard of a client's operation. The key alone decides: `GET x` goes to the shard of x. `MGET x y` is refused
+ * if the keys are in different shards, because it reads at one log position, and two logs have no common position.
+ */
 import type { Op } from '../../replication/requests/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 
-/** The shard that executes an operation. `every`: all shards do. `apart`: its keys are in several, so it is refused. */
+/** The number of a shard. `every`: all shards run it, as for DBSIZE. `apart`: its keys are in several shards, so it is refused. */
 export type ShardRoute = number | 'every' | 'apart';
 
-/** `named`: the shard that the command named, for an operation without a key. */
+/** `named`: for an operation without a key, the n of the command's `SHARD n`. */
 export function routeOf(op: Op, shards: number, named = 0): ShardRoute {
   if (shards === 1) return 0;
   switch (op.kind) {

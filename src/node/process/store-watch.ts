@@ -1,3 +1,8 @@
+/**
+ * Makes sure that a node does not serve data that it did not write. It *audits* each store (compares the rows in the file
+ * with what the node wrote) at the start, and again whenever another program has written to the file. If a user changes a
+ * row with the `sqlite3` shell, the next `isSound` begins an audit, and that call or a later timer throws a `StoreError`.
+ */
 import { StoreError } from '../store/store-error.ts';
 
 /** A store whose files other programs can write to. */
@@ -8,13 +13,10 @@ export interface Auditable {
   audit(): Generator<void, string | null>;
 }
 
-/** The audit pauses, so that turns can run. With a million keys it takes some seconds, and no client waits for it. */
-const [workMs, restMs] = [5, 5];
+/** The audit pauses, so that the node keeps serving. With a million keys it takes some seconds, and no client waits for it. */
+const workMs = 5;
+const restMs = 5;
 
-/**
- * Audits the stores at the start, and again when another program has written to one. A node must not serve data that it
- * did not write. So `isSound` or a timer throws a `StoreError` when the audit finds a difference.
- */
 export class StoreWatch {
   readonly #stores: readonly Auditable[];
   readonly #versions: (number | null)[];
@@ -23,6 +25,7 @@ export class StoreWatch {
 
   constructor(stores: readonly Auditable[]) {
     this.#stores = stores;
+    // NaN equals no version, so each store gets a first audit.
     this.#versions = stores.map(() => Number.NaN);
   }
 

@@ -1,16 +1,19 @@
+/**
+ * Carries out the fault `limit` with a token bucket: under `limit n1 100/s`, each client request takes a token, and waits
+ * in its queue while there is none. Nothing is refused: when the queues are full, the node stops reading from its clients.
+ */
 import { TokenBucket } from '../../lib/token-bucket.ts';
 import type { Machine } from './machine.ts';
 
-/** The bucket saves tokens for this long at most, so that one turn can serve several requests. */
+/** The bucket saves tokens for this long at most, so that several requests can share one transaction. */
 const burstS = 0.02;
 
-/** Delays client requests while the machine has a limit on requests per second. */
 export class Throttle {
   readonly #machine: Machine;
   readonly #onOpen: () => void;
   #bucket: TokenBucket | null = null;
   #timer: NodeJS.Timeout | null = null;
-  /** The time at which the gate was last found shut. */
+  /** When a request last found no token. One that was waiting by then counts as delayed. */
   #shutAt = -Infinity;
 
   /** `onOpen` is called when waiting requests may go on. */
@@ -20,7 +23,7 @@ export class Throttle {
     this.#bucket = createBucket(machine);
   }
 
-  /** Call it after a change of the machine's conditions. */
+  /** Call it when the machine's faults have changed. */
   update(): void {
     if (this.#machine.conditions.limitPerS === (this.#bucket?.perS ?? null)) return;
     this.#bucket = createBucket(this.#machine);
@@ -48,6 +51,7 @@ export class Throttle {
     if (this.#bucket === null) return;
     const now = this.#machine.clock.now();
     this.#bucket.take(now);
+    // `hit` counts the effects of the fault, for the node's reports.
     this.#machine.hit('limitPerS', 'requests');
     if (this.#shutAt < arrivedAt) return;
     this.#machine.hit('limitPerS', 'delayed');

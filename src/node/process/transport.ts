@@ -1,3 +1,10 @@
+/**
+ * Sends and receives the messages between nodes. A message arrives at most once and in the order of its *lane*, or never.
+ *
+ * A lane is one of up to three TCP connections to each peer: `ctl` for heartbeats and acks, `log` for writes, and `bulk` for
+ * copies of data. A connection carries messages only from the node that dialled it. So an append from n1 to n2 leaves through
+ * n1's `LaneSender` for n2 and `log`, arrives at n2's `Receiver`, and waits in its `Inbox` until the replica takes it.
+ */
 import type { Rng } from '../../lib/rng.ts';
 import type { Lane } from '../../replication/messages/message-class.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
@@ -27,7 +34,6 @@ export interface TransportOptions extends HelloExpectation {
   onOverflow(to: NodeId, lane: Lane): void;
 }
 
-/** Sends and receives messages between nodes. A message arrives at most once, in the order of its lane, or never. */
 export class Transport {
   #options: TransportOptions;
   readonly #inbox: Inbox;
@@ -51,6 +57,7 @@ export class Transport {
     return this.#receiver.listen();
   }
 
+  /** The received messages of this lane and shard. */
   lane(lane: Lane, shard: number): Source {
     return this.#inbox.lane(lane, shard);
   }
@@ -89,11 +96,14 @@ export class Transport {
   #sender(to: NodeId, lane: Lane): LaneSender | undefined {
     const port = this.#options.peers[to];
     if (port === undefined) return undefined;
+
     let byLane = this.#senders.get(to);
-    if (byLane === undefined) this.#senders.set(to, (byLane = new Map<Lane, LaneSender>()));
-    let sender = byLane.get(lane);
-    if (sender === undefined) byLane.set(lane, (sender = this.#createSender(to, port, lane)));
-    return sender;
+    if (byLane === undefined) {
+      byLane = new Map<Lane, LaneSender>();
+      this.#senders.set(to, byLane);
+    }
+    if (!byLane.has(lane)) byLane.set(lane, this.#createSender(to, port, lane));
+    return byLane.get(lane);
   }
 
   #createSender(to: NodeId, port: number, lane: Lane): LaneSender {

@@ -1,3 +1,11 @@
+/**
+ * Feeds a replica its inputs in *turns*: batches that run in one transaction of the store (a group commit). A turn runs after the
+ * event loop has polled the sockets. If 50 writes arrive in one poll, they share one commit, so a busier node has larger batches.
+ *
+ * Timers come last, or the replica could suspect a peer whose heartbeat waits in a socket. So a timer that fires only schedules a
+ * turn, which takes messages first. After a pause of the process, one poll may not show all messages, because a connection must
+ * be accepted before it is read. And one turn may not take them all. So late timers wait some more rounds of the event loop.
+ */
 import type { Effect, Input } from '../../replication/protocol.ts';
 import type { Clock, TurnHost } from '../../replication/turn.ts';
 import type { NodeClock } from './clock.ts';
@@ -19,9 +27,9 @@ const backlogRounds = 100;
 export interface TurnLoopOptions {
   readonly host: TurnHost;
   readonly clock: NodeClock;
-  /** The sources that are emptied before the others: operators, and the `ctl` lane. */
+  /** The sources that are emptied before the others: the supervisor's commands, and control messages. */
   readonly first: readonly Source[];
-  /** The other sources, which are served in turn. */
+  /** The other sources, which are served round-robin. */
   readonly rest: readonly Source[];
   /** Whether the open turn should end before this input. */
   prefersNewTurn?(input: Input): boolean;
@@ -29,16 +37,6 @@ export interface TurnLoopOptions {
   applyEffects(effects: readonly Effect[]): void;
 }
 
-/**
- * Runs one turn in each round of the event loop in which an input arrived. All inputs of one poll of the sockets share
- * a transaction, so the busier the node is, the more inputs share a commit.
- *
- * The replica gets messages that have arrived before it gets a timer. Otherwise it could suspect a peer whose heartbeat
- * waits in a socket. So a timer that fires only schedules a turn. This turn comes after the next poll, and takes
- * messages before timers. After a gap in which the process did not run, one poll may not show all messages (a
- * connection must be accepted before it is read), and one turn may not take them all. So timers then wait for more
- * rounds.
- */
 export class TurnLoop {
   readonly #options: TurnLoopOptions;
   readonly #timers: NamedTimers;
@@ -123,6 +121,7 @@ export class TurnLoop {
       return false;
     }
     if (this.#roundsWaited === null && latenessMs <= gapMs) return true;
+
     this.#roundsWaited = (this.#roundsWaited ?? 0) + 1;
     if (this.#roundsWaited < gapRounds) return false;
     if (this.#backlog && this.#roundsWaited < backlogRounds) return false;
@@ -141,7 +140,7 @@ export class TurnLoop {
     ) {
       const taken = this.#takeInput(at);
       if (taken === null) break;
-      // It is set first, so that an error of the store does not lose the input.
+      // It is postponed first, so that the input is not lost if the store throws in `prefersNewTurn`.
       this.#postponed = taken;
       if (inputs > 0 && this.#options.prefersNewTurn?.(taken.input) === true) break;
       this.#postponed = null;

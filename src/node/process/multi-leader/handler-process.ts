@@ -1,3 +1,10 @@
+/**
+ * Runs the user's conflict handler: a function that gets the conflicting versions of a key in multi-leader mode, and returns
+ * the merged value. `resolve` returns that as `{ value }`, or `{ error }` if the handler throws, hangs or returns no string.
+ *
+ * The handler has a process of its own, because in a thread a large allocation would abort the node. The node blocks while
+ * it waits, because a replica is synchronous. So a slow handler must *rest* between calls, and its conflicts are postponed.
+ */
 import { statSync, readFileSync } from 'node:fs';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { formatLimit, inputLimits } from '../../../lib/input-limits.ts';
@@ -11,17 +18,14 @@ const limitMs = 200;
 const memoryMb = 64;
 /** A process that is silent for this long is killed. */
 const silenceMs = { call: 1000, start: 10_000 };
-/** The handler may block the node for half of the time, and begins no call after it has done so for this long. */
+/** The handler may block the node for half of the time on average. It rests once it is this far beyond that share. */
 const burstMs = 250;
 const longestRestMs = 3000;
 const errorChars = 300;
 
+/** `isLate`: the handler exceeded its time limit, or its process has stopped responding. */
 type Reply = HandlerAnswer & { readonly isLate?: true };
 
-/**
- * Runs the user's conflict handler in a process of its own: in a thread, a large allocation would abort the node. The
- * caller waits, because a step is synchronous.
- */
 export class HandlerProcess {
   readonly #path: string;
   readonly #source: string = '';
@@ -49,7 +53,7 @@ export class HandlerProcess {
   /** Starts the process unless it runs. Returns why the handler cannot be used, or null. */
   load(): string | null {
     if (this.#running !== null || this.#failure !== null) return this.#failure;
-    // A context is no security boundary. A handler that gets an object of the host must still not run code there, or open files.
+    // A vm context is no security boundary. A handler that gets an object of the host must still not run code there, or open files.
     const guards = ['--disallow-code-generation-from-strings', '--permission'];
     const args = [
       ...guards,
@@ -59,7 +63,7 @@ export class HandlerProcess {
       handlerScript,
     ];
     this.#running = new BlockingProcess(args);
-    const { error = null, isLate } = this.#ask(
+    const { error = null, isLate } = this.#send(
       { source: this.#source, path: this.#path, limitMs: 10 * limitMs },
       silenceMs.start,
     );
@@ -72,18 +76,14 @@ export class HandlerProcess {
     if (performance.now() < this.#restsUntilMs)
       return { error: 'the handler is slow, so it will run later', isPostponed: true };
     this.load();
+
     const beganMs = performance.now();
     const input = JSON.stringify([versions, key]);
     const first = this.#call(input);
-    // A pause of the process looks like a handler that hangs, and would make this node differ from the others.
+    // It gets a second try: a pause of the process looks like a hang, and an error would make this node differ from the others.
     const { value, error, isLate } = first.isLate ? this.#call(input) : first;
-    const endMs = performance.now();
-    this.#restsUntilMs = Math.min(
-      endMs + longestRestMs,
-      Math.max(this.#restsUntilMs, beganMs - burstMs) + 2 * (endMs - beganMs),
-    );
-    // Without a real rest, the other work of the turn would never end.
-    if (this.#restsUntilMs > endMs) this.#restsUntilMs += burstMs;
+    this.#chargeTime(beganMs, performance.now());
+
     if (isLate) return { error: `the handler needed more than ${limitMs} ms or ${memoryMb} MB` };
     if (typeof value !== 'string') return { error: String(error).slice(0, errorChars).toWellFormed() };
     return exceedsJsonBytes(value, maxVersionBytes)
@@ -96,14 +96,22 @@ export class HandlerProcess {
     this.#running = null;
   }
 
+  /** Each ms of a call moves the end of the rest on by two. Idle time is credited, up to `burstMs`. */
+  #chargeTime(beganMs: number, endMs: number): void {
+    const fromMs = Math.max(this.#restsUntilMs, beganMs - burstMs);
+    this.#restsUntilMs = Math.min(endMs + longestRestMs, fromMs + 2 * (endMs - beganMs));
+    // The rest must be substantial. Otherwise further calls would keep the replica's current batch of work from ever ending.
+    if (this.#restsUntilMs > endMs) this.#restsUntilMs += burstMs;
+  }
+
   #call(input: string): Reply {
     const failure = this.load();
     if (failure !== null) return { error: `the handler cannot be loaded: ${failure}` };
-    return this.#ask({ input, limitMs }, silenceMs.call);
+    return this.#send({ input, limitMs }, silenceMs.call);
   }
 
-  #ask(order: object, withinMs: number): Reply {
-    const reply = this.#running!.ask(order, withinMs);
+  #send(message: object, withinMs: number): Reply {
+    const reply = this.#running!.ask(message, withinMs);
     if (!reply) this.close();
     return reply || { isLate: true };
   }

@@ -6,11 +6,14 @@ import { HandlerProcess } from './handler-process.ts';
 
 let current: HandlerProcess | null = null;
 
-/** A `reset` calls this again in the same process, and so reads the handler's file again. */
+/**
+ * Provides the code with which a multi-leader replica resolves conflicts: Yjs for text, and the user's handler, if the options
+ * name one. `replab reset` calls this again in the same process, which ends the old handler and reads its file again.
+ */
 export function loadConflictTools(options: ModeOptions): ConflictTools {
   const path = handlerPathIn(options);
   current?.close();
-  const own = path === null ? null : new HandlerProcess(path);
-  current = own;
-  return { text: yjsText, handler: own && ((versions, key) => own.resolve(versions, key)) };
+  const handler = path === null ? null : new HandlerProcess(path);
+  current = handler;
+  return { text: yjsText, handler: handler && ((versions, key) => handler.resolve(versions, key)) };
 }

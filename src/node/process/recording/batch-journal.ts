@@ -1,3 +1,12 @@
+/**
+ * Collects the records of a process, such as those of its messages, and writes them in batches, one line for each:
+ *
+ *     [crc32,"more",fromUs,toUs,[record,record,…]]
+ *
+ * A line has all records between its two times, so an empty one proves that nothing happened. Times are microseconds on the
+ * recording clock, which all processes of a cluster share. An *urgent* record is written at once if the rate allows, so
+ * that it survives a kill. The others wait for a timer.
+ */
 import { crc32 } from 'node:zlib';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
 import { createRecordingClock } from './recording-clock.ts';
@@ -5,7 +14,7 @@ import { LineJournal, type RecordingTarget } from './journal.ts';
 import { JsonBytes } from './json-bytes.ts';
 
 /** An urgent record waits at most this long for its write. */
-const waitMs = 100;
+const urgentWaitMs = 100;
 /** Urgent records are written at once, but not more often than this. So a loaded node makes few system calls. */
 const urgentWritesPerS = 3;
 const urgentWritesInRow = 50;
@@ -25,12 +34,11 @@ export interface Batch<R> {
   read(): readonly R[];
 }
 
-/** Collects records, and writes them in batches with a checksum. Times are microseconds on the axis. */
 export class BatchJournal<R extends readonly unknown[]> {
   readonly #journal: LineJournal;
-  readonly #axisMs: () => number;
+  readonly #readClockMs: () => number;
   readonly #urgentWrites: TokenBucket;
-  readonly #calmWaitMs: number;
+  readonly #routineWaitMs: number;
   readonly #records = new JsonBytes();
   #fromUs: number;
   #timer: NodeJS.Timeout | null = null;
@@ -39,18 +47,18 @@ export class BatchJournal<R extends readonly unknown[]> {
   #hasUrgent = false;
   #isClosed = false;
 
-  /** `calmWaitMs` lets records that are not urgent wait longer than the others. */
-  constructor(target: RecordingTarget, name: string, calmWaitMs = 0) {
-    this.#calmWaitMs = Math.max(waitMs, calmWaitMs);
+  /** `routineWaitMs`: how long records that are not urgent may wait, if that is longer than for urgent ones. */
+  constructor(target: RecordingTarget, name: string, routineWaitMs = 0) {
+    this.#routineWaitMs = Math.max(urgentWaitMs, routineWaitMs);
     this.#journal = new LineJournal(target, name);
-    this.#axisMs = createRecordingClock(target.zeroMs);
+    this.#readClockMs = createRecordingClock(target.zeroMs);
     this.#fromUs = this.nowUs();
     this.#urgentWrites = new TokenBucket(urgentWritesPerS, urgentWritesInRow, this.#fromUs / 1000);
     this.#write('begin');
   }
 
   nowUs(): number {
-    return Math.round(this.#axisMs() * 1000);
+    return Math.round(this.#readClockMs() * 1000);
   }
 
   /** An urgent record is written before the event loop goes on, unless there have been too many. */
@@ -59,15 +67,15 @@ export class BatchJournal<R extends readonly unknown[]> {
     this.#hasUrgent ||= isUrgent;
     if (this.#isWriteQueued) return;
     const isDue = this.#records.length >= fullBytes || (isUrgent && this.#urgentWrites.take(nowUs / 1000));
-    if (!isDue) return this.#writeWithin(isUrgent ? waitMs : this.#calmWaitMs);
+    if (!isDue) return this.#writeWithin(isUrgent ? urgentWaitMs : this.#routineWaitMs);
     this.#isWriteQueued = true;
     queueMicrotask(() => this.#write('more'));
   }
 
-  /** Writes urgent records now. Otherwise it writes a batch even without records, which shows that there were none. */
+  /** Writes now if an urgent record waits. Otherwise it schedules a batch, even an empty one. */
   writeSoon(): void {
     if (this.#hasUrgent) this.#write('more');
-    else this.#writeWithin(this.#calmWaitMs);
+    else this.#writeWithin(this.#routineWaitMs);
   }
 
   close(): void {
@@ -85,12 +93,14 @@ export class BatchJournal<R extends readonly unknown[]> {
 
   #write(kind: BatchKind): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    const [records, fromUs] = [this.#records.take(), this.#fromUs];
+    const records = this.#records.take();
+    const fromUs = this.#fromUs;
     this.#timer = null;
     this.#timerMs = Infinity;
     this.#isWriteQueued = false;
     this.#hasUrgent = false;
     this.#fromUs = this.nowUs();
+
     if (this.#isClosed) return;
     this.#journal.append(() => {
       const head = `"${kind}",${fromUs},${this.#fromUs},[`;
@@ -102,12 +112,15 @@ export class BatchJournal<R extends readonly unknown[]> {
 
 /** Null if the line is damaged. */
 export function parseBatch<R>(line: Buffer): Batch<R> | null {
-  const head = /^\[(\d+),"(begin|more|end)",(\d+),(\d+),/.exec(line.toString('latin1', 0, 64));
-  if (head === null || crc32(line.subarray(head[1]!.length + 2)) !== Number(head[1])) return null;
+  const match = /^\[(\d+),"(begin|more|end)",(\d+),(\d+),/.exec(line.toString('latin1', 0, 64));
+  if (match === null) return null;
+  const [head, crc, kind, fromUs, toUs] = match;
+  // The checksum covers all that follows `[crc32,`.
+  if (crc32(line.subarray(crc!.length + 2)) !== Number(crc)) return null;
   return {
-    kind: head[2] as BatchKind,
-    fromUs: Number(head[3]),
-    toUs: Number(head[4]),
-    read: () => JSON.parse(line.toString('utf8', head[0].length, line.length - 1)) as R[],
+    kind: kind as BatchKind,
+    fromUs: Number(fromUs),
+    toUs: Number(toUs),
+    read: () => JSON.parse(line.toString('utf8', head.length, line.length - 1)) as R[],
   };
 }

@@ -1,3 +1,10 @@
+/**
+ * A rotating log for the recording of a cluster. The journal `n1` appends lines to `n1.1.ndjson`, then to `n1.2.ndjson`,
+ * and so on. Each file gets an eighth of the limit, and the oldest files are deleted to stay within it.
+ *
+ * The recording must not hurt the cluster, so a writer never throws: if the disk is nearly full or refuses a line, the line
+ * is dropped. After an error it begins a new file, so a torn line is always the last one of its file.
+ */
 import { closeSync, openSync, readdirSync, rmSync, statfsSync, statSync, writevSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -5,7 +12,7 @@ import { join } from 'node:path';
 export interface RecordingTarget {
   /** The folder. It exists already: a writer never creates it, because the cluster may have been removed. */
   readonly dir: string;
-  /** See `createRecordingClock`. */
+  /** The origin of the recording clock, as a reading of the machine's monotonic clock. */
   readonly zeroMs: number;
   /** The limit for all files of this writer together. */
   readonly mostBytes: number;
@@ -17,8 +24,8 @@ export interface JournalFile {
   readonly number: number;
 }
 
-/** A full journal deletes one of this many parts. */
-const parts = 8;
+/** The number of files among which the limit is divided. */
+const filesPerJournal = 8;
 /** The journal leaves this much of the disk to the data of the nodes. */
 const spareBytes = 64 * 1024 * 1024;
 const checkEveryBytes = 256 * 1024;
@@ -38,10 +45,6 @@ export function listJournals(dir: string): ReadonlyMap<string, readonly JournalF
   );
 }
 
-/**
- * Appends lines to numbered files, and deletes the oldest files when they take too much space. It never throws: if the
- * disk is nearly full or refuses a line, the line is dropped. A torn line is always the last one of its file.
- */
 export class LineJournal {
   readonly #target: RecordingTarget;
   readonly #name: string;
@@ -59,8 +62,8 @@ export class LineJournal {
   append(createLine: (isFirst: boolean) => string | readonly Buffer[]): boolean {
     if (this.#file === null && performance.now() < this.#retryAt) return false;
     try {
-      if (this.#bytes >= this.#target.mostBytes / parts) this.close();
-      if (this.#bytes >= this.#checkAtBytes) this.#requireRoom();
+      if (this.#bytes >= this.#target.mostBytes / filesPerJournal) this.close();
+      if (this.#bytes >= this.#checkAtBytes) this.#requireFreeSpace();
       this.#file ??= this.#openNext();
       const line = createLine(this.#bytes === 0);
       const pieces = typeof line === 'string' ? [Buffer.from(line), newline] : [...line, newline];
@@ -88,7 +91,7 @@ export class LineJournal {
     }
   }
 
-  #requireRoom(): void {
+  #requireFreeSpace(): void {
     const { bavail, bsize } = statfsSync(this.#target.dir);
     if (bavail * bsize < spareBytes) throw new Error('the disk is nearly full');
     this.#checkAtBytes = this.#bytes + checkEveryBytes;
@@ -97,12 +100,16 @@ export class LineJournal {
   #openNext(): number {
     const { dir, mostBytes: maxBytes } = this.#target;
     const files = listJournals(dir).get(this.#name) ?? [];
-    let bytes = maxBytes / parts;
+    const newest = files.at(-1);
+
+    // The new file gets its share first, and then the others from the newest on.
+    let bytes = maxBytes / filesPerJournal;
     for (const { path } of files.toReversed()) {
       // Even an empty file takes a block, and counting it limits the number of files.
       bytes += Math.max(4096, statSync(path).size);
-      if (bytes > maxBytes && path !== files.at(-1)?.path) rmSync(path);
+      if (bytes > maxBytes && path !== newest?.path) rmSync(path);
     }
-    return openSync(join(dir, `${this.#name}.${(files.at(-1)?.number ?? 0) + 1}.ndjson`), 'wx', 0o600);
+
+    return openSync(join(dir, `${this.#name}.${(newest?.number ?? 0) + 1}.ndjson`), 'wx', 0o600);
   }
 }

@@ -1,18 +1,24 @@
+/**
+ * Writes lists as JSON straight into a buffer: after `add(['got', 7])` and `add([8])`, `take` returns `["got",7],[8]`. Long
+ * strings are truncated, unless they are inside an object.
+ *
+ * This exists for speed, because a node records every message. If it kept the records for one `JSON.stringify`, the garbage
+ * collector would have to copy them all, and a call of `JSON.stringify` for each record takes several times as long as this.
+ */
 import { maxNoteCharacters, shortenForNote } from '../../../replication/messages/message-notes.ts';
 
-const [quote, comma, zero, opening, backslash, closing] = [0x22, 0x2c, 0x30, 0x5b, 0x5c, 0x5d];
+const quote = 0x22;
+const comma = 0x2c;
+const zero = 0x30;
+const opening = 0x5b;
+const backslash = 0x5c;
+const closing = 0x5d;
 const ellipsis = Buffer.from('…');
 /** Room for any number or plain text, with its punctuation. */
 const plainBytes = maxNoteCharacters + 16;
 const firstBytes = 16 * 1024;
 const maxKeptBytes = 256 * 1024;
 
-/**
- * Collects the items of a JSON list as bytes. Texts outside of objects are shortened as by `shortenForNote`.
- *
- * A node records every message. If it kept the records for `JSON.stringify`, the garbage collector would have to copy
- * all of them, and a call of `JSON.stringify` for each one takes several times as long as this.
- */
 export class JsonBytes {
   #bytes = Buffer.allocUnsafeSlow(firstBytes);
   #length = 0;
@@ -43,6 +49,7 @@ export class JsonBytes {
       else if (typeof value === 'number') at = this.#writeNumber(value, at);
       else at = Array.isArray(value) ? this.#writeList(value, at) : this.#writeOther(value, at);
     }
+    // The bracket replaces the last comma.
     if (list.length > 0) at -= 1;
     const bytes = this.#makeRoom(at, plainBytes);
     bytes[at] = closing;
@@ -55,7 +62,9 @@ export class JsonBytes {
     const bytes = this.#makeRoom(at, plainBytes);
     let end = at + 1;
     for (let limit = 10; limit <= value; limit *= 10) end += 1;
-    // Two halves, because the processor divides integers of 32 bits much faster.
+
+    // The digits are written from the right. The low nine and the rest are divided separately, because the processor
+    // divides integers of 32 bits much faster.
     const high = Math.floor(value / 1e9);
     for (let i = end - 1, rest = (value - high * 1e9) | 0; i >= at; i -= 1) {
       if (i === end - 10) rest = high | 0;
@@ -74,6 +83,7 @@ export class JsonBytes {
     bytes[at++] = quote;
     for (let i = 0; i < length; i += 1) {
       const code = text.charCodeAt(i);
+      // Anything but plain ASCII takes the slow path.
       if (code < 0x20 || code > 0x7e || code === quote || code === backslash)
         return this.#writeOther(shortenForNote(text), from);
       bytes[at++] = code;

@@ -7,7 +7,10 @@ export function readMachineMs(): number {
   return seconds * 1e3 + nanoseconds / 1e6;
 }
 
-/** Returns a clock for the time axis of a recording. `zeroMs` is the machine's clock at the beginning of the axis. */
+/**
+ * Returns the *recording clock*, by which all processes of a cluster time their records. It gives the ms since the recording's
+ * origin. `zeroMs` is the machine's clock at that origin: with `zeroMs` 5000, the machine's 5250 is the recording time 250.
+ */
 export function createRecordingClock(zeroMs: number): () => number {
   // `performance.now` is the same clock with another zero, and is faster. A reading that is interrupted gives a smaller
   // difference, so the largest of several is the right one.

@@ -1,3 +1,8 @@
+/**
+ * The contract of a Redis command on a built-in node. Its `run` returns a reply at once, as PING does, or an `Ask`: a
+ * request for the replica, with a function that turns the result into the reply. `DEL x` returns `ask({ kind: 'del', keys:
+ * ['x'] })`, and the client later gets the count.
+ */
 import type { Entry } from '../../../replication/log/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Position } from '../../../replication/log/position.ts';
@@ -10,7 +15,7 @@ import { error, type Reply, type RespValue, type RespVersion } from '../resp-val
 import type { ClientPorts } from '../resp-outcome.ts';
 import { replyOf } from './result.ts';
 
-/** One command of the client port: a row of the table in `commands.ts`. */
+/** An entry of the table in `commands.ts`. `COMMAND DOCS` and the check of the arity use it too. */
 export interface RespCommand {
   /** In upper case. */
   readonly name: string;
@@ -21,19 +26,19 @@ export interface RespCommand {
   readonly kind: 'read' | 'write' | 'connection' | 'node';
   /** Which arguments are keys, for tools that route by key. */
   readonly keys: 'none' | 'first' | 'all';
-  /** The command runs once the earlier ones of its connection are answered, because its answer shows their effect. */
+  /** The command runs once the earlier ones of its connection have their replies, because its own reply shows their effect. */
   readonly afterEarlier?: true;
   /** The arguments are bytes, as latin1 text, and need not be UTF-8. */
   readonly takesBytes?: true;
   /** The command runs even after a refused MULTI, before EXEC or DISCARD. */
   readonly inMulti?: true;
-  /** The connection closes after the answer. */
+  /** The connection closes after the reply. */
   readonly closes?: true;
   /** `args` does not include the name; `arity` allows their number. */
   run(args: readonly string[], context: CommandContext): Reply | Ask;
 }
 
-/** A request to the replica, and the reply for its result. `formatFailure` writes the reply for any other outcome. */
+/** `answer` gives the reply if the request succeeds. Any other outcome becomes an error reply. */
 export interface Ask {
   readonly kind: 'ask';
   readonly op: Op;
@@ -43,7 +48,7 @@ export interface Ask {
   answer(outcome: OkOutcome): RespValue;
 }
 
-/** The options of a request that a command can contain. RL.SESSION sets the others. */
+/** The options that a command can give its request: a quorum, the replicas to ask, and a causal context. */
 export type AskedParts = Pick<Request, 'level' | 'replicas' | 'context'>;
 
 export type OkOutcome = Extract<Outcome, { type: 'ok' }>;
@@ -78,7 +83,7 @@ export interface ConnectionSession {
   last: { readonly shard: number; readonly at: Position; readonly copies: number } | null;
 }
 
-/** The part of a node that commands can read. Call its functions only between turns. */
+/** The part of a node that commands can read. Do not call its functions during a transaction of a replica. */
 export interface ServedNode {
   readonly self: NodeId;
   readonly cluster: string;
@@ -100,12 +105,12 @@ export interface ServedNode {
 /** An arity without a limit. The parser limits the arguments of every command. */
 export const many = Infinity;
 
-/** Asks the replica. The reply is the result alone, as Redis answers. */
+/** Asks the replica. The reply is the result alone, as in Redis. */
 export function ask(op: Op): Ask {
   return { kind: 'ask', op, answer: ({ result }) => replyOf(result) };
 }
 
-/** Removes `SHARD n` from the end of `words`; without it `shard` is 0. The answer is null if there is no shard n. */
+/** Removes `SHARD n` from the end of `words`; without it `shard` is 0. Null if there is no shard n. */
 export function takeShard(
   words: readonly string[],
   { shards }: ServedNode,

@@ -19,5 +19,5 @@ export const respCommands: ReadonlyMap<string, RespCommand> = new Map(
     ...connectionCommands,
     ...serverCommands,
     ...transactionCommands,
-  ].map((row) => [row.name, row]),
+  ].map((command) => [command.name, command]),
 );

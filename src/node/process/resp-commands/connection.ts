@@ -1,7 +1,7 @@
 import { many, type CommandContext, type RespCommand, type ConnectionSession } from './command.ts';
 import { array, respBulk, error, respInteger, respMap, respNull, ok, type RespValue } from '../resp-value.ts';
 
-/** The version of Redis whose answers these commands follow. Clients use it to decide which features to use. */
+/** The version of Redis whose replies these commands follow. Clients use it to decide which features to use. */
 export const compatibleVersion = '7.0.0';
 
 export const connectionCommands: readonly RespCommand[] = [
@@ -24,6 +24,7 @@ export const connectionCommands: readonly RespCommand[] = [
     kind: 'connection',
     keys: 'none',
     takesBytes: true,
+    // The bytes return unchanged: `redis-cli --pipe` recognizes the end of the replies by such an echo.
     run: ([message]) => ({ kind: 'bytes', latin1: message! }),
   },
   {
@@ -118,7 +119,7 @@ function runHello(
   ]);
 }
 
-/** Answers null, or an error if `name` is not one word: CLIENT INFO prints it among other fields in one line. */
+/** Returns null, or an error if `name` is not one word: CLIENT INFO prints it among other fields in one line. */
 function setName(session: ConnectionSession, name: string): RespValue | null {
   if (!/^[!-~]*$/.test(name)) {
     return error('ERR Client names cannot contain spaces, newlines or special characters.');

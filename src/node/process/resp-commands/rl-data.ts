@@ -1,3 +1,10 @@
+/**
+ * replab's own commands on keys. They do what GET, SET and others do, but also say where in the log it happened. `RL.PUT x 1`
+ * replies, for example, `["1@n1/7", 2, OK]`: the position of the write, the number of nodes that have it, and the result.
+ *
+ * Options follow the arguments. `R` and `W` say how many replicas must take part, and `FROM` which ones. `CONTEXT` is the causal
+ * context from an earlier read: the versions that the client has seen. A mode refuses the options that it does not support.
+ */
 import { editForms, parseEdit } from '../../../replication/requests/edit.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
@@ -19,7 +26,11 @@ import { replyOf } from './result.ts';
 const readOptions = '[R level] [FROM node,…] [CONTEXT text]';
 const writeOptions = '[W level] [CONTEXT text]';
 
-/** Answers with `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
+/**
+ * Replies with `[position, copies, result]`. If the outcome has a causal context, as in leaderless mode or under
+ * `conflict=record`, that is the fourth item. The fifth then names the replicas that took part: in `n1,n4:n2`, n4 is a
+ * fallback node for n2.
+ */
 export function askWithPosition(op: ReadOp | WriteOp, parts: AskedParts = {}): Ask {
   return {
     kind: 'ask',
@@ -155,7 +166,7 @@ function askWrite(op: WriteOp, options: readonly string[]): RespValue | Ask {
   return parts === null ? error(`ERR syntax: the options are ${writeOptions}`) : askWithPosition(op, parts);
 }
 
-/** Reads pairs of a name and a value; null if they are malformed. `known`: the part that each name stands for. */
+/** Reads pairs of a name and a value; null if they are malformed. `known` maps each name to its field of the request. */
 function parseOptions(
   words: readonly string[],
   known: Readonly<Record<string, keyof AskedParts>>,
@@ -164,9 +175,9 @@ function parseOptions(
   for (let i = 0; i < words.length; i += 2) {
     const name = words[i]!.toUpperCase();
     const value = words[i + 1];
-    const part = Object.hasOwn(known, name) ? known[name]! : null;
-    if (part === null || value === undefined || part in parts) return null;
-    if (part !== 'replicas') parts[part] = value;
+    const field = Object.hasOwn(known, name) ? known[name]! : null;
+    if (field === null || value === undefined || field in parts) return null;
+    if (field !== 'replicas') parts[field] = value;
     else if (value.split(',').every(isNodeId)) parts.replicas = value.split(',');
     else return null;
   }
@@ -203,15 +214,16 @@ function scan(
   words: readonly string[],
   node: ServedNode,
 ): RespValue | Ask {
-  const taken = takeShard(words, node);
-  if (taken === null) return noSuchShard;
-  const [word, after] = taken.rest;
+  const withoutShard = takeShard(words, node);
+  if (withoutShard === null) return noSuchShard;
+  const [word, after] = withoutShard.rest;
   const limit = parseCount(limitText, 100_000);
   const wellFormed =
-    taken.rest.length <= 2 && (word === undefined || (word.toUpperCase() === 'AFTER' && after !== undefined));
+    withoutShard.rest.length <= 2 &&
+    (word === undefined || (word.toUpperCase() === 'AFTER' && after !== undefined));
   if (limit === null || limit === 0 || !wellFormed)
     return error(
       `ERR syntax: ${kind === 'scan' ? 'RL.SCAN' : 'RL.SCANVERSIONS'} limit [AFTER key] [SHARD n]`,
     );
-  return { ...askWithPosition({ kind, after: after ?? null, limit }), shard: taken.shard };
+  return { ...askWithPosition({ kind, after: after ?? null, limit }), shard: withoutShard.shard };
 }

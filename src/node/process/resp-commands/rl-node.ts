@@ -1,3 +1,10 @@
+/**
+ * The commands that show a node's state and log, such as `RL.WHO`, and those for a client's session.
+ *
+ * `RL.SESSION` gives session guarantees across nodes. After `RL.SESSION alice AFTER 1@n1/7 WAIT 500`, a read waits up to
+ * 500 ms until this node's log contains that position. If it does not yet, the reply is `REFUSED behind`. If it never will,
+ * the reply is `REFUSED write-lost`, with the token and the position of the fork.
+ */
 import { showEntry } from '../../../replication/log/entry.ts';
 import { compareEpochs, epochAt, formatPosition } from '../../../replication/log/position.ts';
 import { shardOf } from '../../../replication/shard.ts';
@@ -106,6 +113,7 @@ export const rlNodeCommands: readonly RespCommand[] = [
     afterEarlier: true,
     run: runInShard(0, 'RL.CHECKPOINT [SHARD n]', (_, shard, node) => {
       try {
+        // It has the fields `at`, `file`, `bytes`, `pageSize` and `sha256`.
         return respBulk(JSON.stringify(node.checkpoint(shard)));
       } catch (failure) {
         return error(`REFUSED turn-failed ${(failure as Error).message}`);
@@ -126,7 +134,11 @@ export const rlNodeCommands: readonly RespCommand[] = [
   },
 ];
 
-/** `writerPort` and `leaderPort` are both the port at which clients reach the node that takes writes. */
+/**
+ * `shown` and `more` are the facts of the mode. In single-leader mode they are `role`, `leader`, `epoch`, `received`,
+ * `applied`, `holding` and `starts`; `starts` (the first position of each epoch) and `received` say which positions the log
+ * contains. `writerPort` and `leaderPort` are both the port at which clients reach the node that takes writes.
+ */
 function describeNode(shard: number, node: ServedNode): object {
   const { primary, shown, more } = node.facts(shard);
   const writerPort = primary === null ? null : (node.clientPorts[primary] ?? null);
@@ -151,7 +163,9 @@ const longestWaitMs = 3_600_000;
 
 type SessionOption = 'SEQ' | 'EPOCH' | 'AFTER' | 'WAIT';
 
-/** Each parser answers null when its text is malformed. */
+/**
+ * Each parser returns null if its text is malformed. With several shards, EPOCH and AFTER have a value for each: `0=4@n2,1=5@n3`.
+ */
 const sessionOptions = {
   SEQ: (text: string) => parseCount(text),
   EPOCH: parseShardEpochs,
@@ -162,9 +176,9 @@ const sessionOptions = {
 type SessionValues = { [K in SessionOption]?: NonNullable<ReturnType<(typeof sessionOptions)[K]>> };
 
 /**
- * SEQ is the number of this connection's next write; the numbers of later writes follow it. The client chooses SEQ,
- * because a count by the node would begin again with each connection, and new writes would look like repeats. Each
- * RL.SESSION replaces all settings except the epoch, because a client cannot forget an epoch that it has seen.
+ * SEQ is the number of this connection's next write. Replicas recognize a repeated write by client and number, and not at all
+ * without SEQ. The client chooses it, because a count by the node would begin again with each connection, and new writes would
+ * look like repeats. Each call replaces all settings except the epoch, because a client cannot forget an epoch that it has seen.
  */
 function beginSession(client: string, options: readonly string[], { session }: CommandContext): RespValue {
   const values: Record<string, unknown> = {};

@@ -8,7 +8,10 @@ import { askWithPosition } from './rl-data.ts';
 const sqlUsage = 'RL.SQL statements [PARAMS json-array] [HOLD ms]';
 const queryUsage = 'RL.QUERY statements [PARAMS json-array]';
 
-/** The tables of the users are in the first shard. */
+/**
+ * Users' tables are all in the first shard. The JSON in a reply is a `SqlResult`, or for RL.TABLES the tables with their
+ * definitions.
+ */
 export const rlSqlCommands: readonly RespCommand[] = [
   {
     name: 'RL.SQL',

@@ -26,8 +26,8 @@ export const serverCommands: readonly RespCommand[] = [
         return error('ERR unsupported: CONFIG GET only; settings are changed by replab set');
       }
       const wanted = patterns.map(parseGlob);
-      const rows = configuration.filter(([name]) => wanted.some((glob) => glob.test(name)));
-      return respMap(rows.map(([name, value]) => [name, respBulk(value)]));
+      const entries = configuration.filter(([name]) => wanted.some((glob) => glob.test(name)));
+      return respMap(entries.map(([name, value]) => [name, respBulk(value)]));
     },
   },
   {
@@ -87,10 +87,10 @@ function describeCommands(
       return array(all.map(({ name }) => respBulk(name.toLowerCase())));
     case 'INFO':
       if (names.length === 0) return array(all.map(commandInfo));
-      return array(named.map((row) => (row === undefined ? respNull : commandInfo(row))));
+      return array(named.map((command) => (command === undefined ? respNull : commandInfo(command))));
     case 'DOCS': {
-      const rows = names.length === 0 ? all : named.filter((row) => row !== undefined);
-      return respMap(rows.map((row) => [row.name.toLowerCase(), commandDocs(row)]));
+      const entries = names.length === 0 ? all : named.filter((command) => command !== undefined);
+      return respMap(entries.map((command) => [command.name.toLowerCase(), commandDocs(command)]));
     }
     default:
       return error(`ERR unknown subcommand '${subcommand}'. Try COMMAND COUNT, LIST, INFO or DOCS`);

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { isWrite, type Request } from '../../../replication/requests/request.ts';
 import type { Ask, ConnectionSession } from './command.ts';
 
+/** The settings of a new client connection. HELLO, CLIENT, READONLY and RL.SESSION change them. */
 export function newSession(id: number, socket: Socket): ConnectionSession {
   const address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
   return {
@@ -22,9 +23,15 @@ export function newSession(id: number, socket: Socket): ConnectionSession {
   };
 }
 
-/** Adds the settings of the session to what a command asks. A write takes the next number. */
+/**
+ * Builds the request for the replica from a command and the settings of its connection. After `RL.SESSION alice SEQ 5`, for
+ * example, the next two writes have the client `alice` and the numbers 5 and 6.
+ */
 export function requestOf({ op, parts }: Ask, shard: number, session: ConnectionSession): Request {
   const request: { -readonly [K in keyof Request]: Request[K] } = { op, ...parts };
+
+  // What the client has seen in this shard: its highest epoch, and a position that the log must contain. WAIT (`copies`)
+  // needs none.
   const epochSeen = session.epochsSeen[shard];
   if (epochSeen !== undefined) request.epochSeen = epochSeen;
   const after = op.kind === 'copies' ? undefined : session.after?.[shard];
@@ -32,7 +39,11 @@ export function requestOf({ op, parts }: Ask, shard: number, session: Connection
     request.after = after;
     request.waitMs = session.waitMs;
   }
+
+  // After READONLY, reads skip the cluster's read level.
   if (session.readsLocally && !isWrite(op)) request.local = true;
+
+  // Each write that reaches the replica takes one number, whatever its outcome.
   if (!isWrite(op) || session.client === null) return request;
   request.client = session.client;
   if (session.nextSeq !== null) {
