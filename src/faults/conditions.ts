@@ -31,7 +31,7 @@ export interface NodeConditions extends Conditions {
 }
 
 /** For each aspect: its value without faults, and how the values of two faults combine. */
-const aspects: { readonly [A in Aspect]: AspectRow<Conditions[A]> } = {
+const aspects: { readonly [A in Aspect]: AspectDefinition<Conditions[A]> } = {
   calendar: { normal: { offsetMs: 0, drift: 0, since: 0 }, merge: addSkew },
   monotonicRate: { normal: 1, merge: (a, b) => a * b },
   limitPerS: { normal: null, merge: (a, b) => (a === null || b === null ? (a ?? b) : Math.min(a, b)) },
@@ -45,7 +45,7 @@ export function sameConditions(a: NodeConditions, b: NodeConditions): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }
 
-interface AspectRow<T> {
+interface AspectDefinition<T> {
   readonly normal: T;
   /** Associative and commutative, with `normal` as the neutral value. */
   merge(a: T, b: T): T;
@@ -61,7 +61,7 @@ export function mergeConditions(
   parts: readonly { readonly id: string; readonly conditions: Partial<Conditions> }[],
 ): NodeConditions {
   const entries = aspectNames.map((name) => {
-    const row = aspects[name] as AspectRow<unknown>;
+    const row = aspects[name] as AspectDefinition<unknown>;
     const of = parts.flatMap(({ conditions }) => (name in conditions ? [conditions[name] as unknown] : []));
     return [name, of.reduce((a, b) => row.merge(a, b), row.normal)] as const;
   });

@@ -48,7 +48,7 @@ export interface ActiveFault {
 }
 
 /** The part that all kinds of faults have. All functions are pure. */
-interface FaultRow<P extends FaultParams> {
+interface FaultDefinition<P extends FaultParams> {
   readonly kind: P['kind'];
   /** One line for help and docs. */
   readonly summary: string;
@@ -68,21 +68,21 @@ interface FaultRow<P extends FaultParams> {
 export type FlowCount = 'lost' | 'duplicated' | 'reordered' | 'stalled' | 'reset';
 
 /** A kind of fault on links. The proxy and the simulator apply the same verdict. */
-export interface FlowFaultKind<K extends FlowFaultName> extends FaultRow<ParamsOf<K>> {
+export interface FlowFaultKind<K extends FlowFaultName> extends FaultDefinition<ParamsOf<K>> {
   readonly on: 'flow';
   counts(params: ParamsOf<K>): readonly FlowCount[];
   verdict(params: ParamsOf<K>, flow: Flow): FlowVerdict;
 }
 
 /** A kind of fault on nodes. The node process and the simulated node apply the same conditions. */
-export interface NodeFaultKind<K extends NodeFaultName> extends FaultRow<ParamsOf<K>> {
+export interface NodeFaultKind<K extends NodeFaultName> extends FaultDefinition<ParamsOf<K>> {
   readonly on: 'node';
   /** The conditions that it changes. */
   conditions(params: ParamsOf<K>, since: number): Partial<Conditions>;
 }
 
 /** A kind of fault on one commit of a client. Only the proxy applies it: the simulator runs no programs of users. */
-export interface CommitFaultKind extends FaultRow<TrapParams> {
+export interface CommitFaultKind extends FaultDefinition<TrapParams> {
   readonly on: 'commit';
 }
 

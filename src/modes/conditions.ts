@@ -8,7 +8,7 @@ import {
   firstMissing,
   inEveryShard,
   type Condition,
-  type ConditionRow,
+  type ConditionDefinition,
   unmet,
   type Unmet,
 } from '../cluster/client/condition.ts';
@@ -32,11 +32,14 @@ export const conditions = {
   },
   trapped: trapCondition,
   ...leaderlessConditions,
-} as const satisfies Record<string, ConditionRow>;
+} as const satisfies Record<string, ConditionDefinition>;
 
 export type ConditionName = keyof typeof conditions;
 
-export function conditionIn({ rules }: ClientKind, name: ConditionName): Omit<ConditionRow, 'summary'> {
+export function conditionIn(
+  { rules }: ClientKind,
+  name: ConditionName,
+): Omit<ConditionDefinition, 'summary'> {
   return rules.conditions?.[name] ?? conditions[name];
 }
 

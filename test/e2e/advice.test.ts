@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { errorTable, type ErrorCode } from '../../src/cluster/control/errors/error-table.ts';
-import { describeRow } from '../../src/cluster/control/errors/errors.ts';
+import { describeErrorCode } from '../../src/cluster/control/errors/errors.ts';
 import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { advice } from './advice/advice.ts';
@@ -27,7 +27,7 @@ const cases = codes.flatMap((code) => {
 test('an error without a recipe has nothing to run in its fix, or is one of few', () => {
   const runnable = codes.filter((code) => {
     // A page of help is for people.
-    const lines = describeRow(code).fix.match(/`replab (?!help )[^`]*`/g) ?? [];
+    const lines = describeErrorCode(code).fix.match(/`replab (?!help )[^`]*`/g) ?? [];
     return 'forPeople' in advice[code] && lines.some((line) => !/\b[A-Z]{2,}\b/.test(line));
   });
   expect(runnable).toEqual([]);

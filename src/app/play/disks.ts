@@ -6,7 +6,7 @@ import { formatPosition } from '../../replication/log/position.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import { changesIn } from '../../replication/multi-leader/data/change.ts';
 import type { ConflictRecord } from '../../replication/multi-leader/data/conflicts.ts';
-import { rowOfPolicy } from '../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../replication/multi-leader/data/policies.ts';
 import { readRow, readStoredKey, rowNames, scanRows } from '../../replication/multi-leader/data/rows.ts';
 import { showKey } from '../../replication/multi-leader/data/views.ts';
 import { multiLeaderSettings } from '../../replication/multi-leader/settings.ts';
@@ -57,7 +57,7 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
     const versions = readLog(store)
       .flatMap(changesIn)
       .map(({ version }) => version);
-    const policy = rowOfPolicy(settings.policy);
+    const policy = conflictPolicyOf(settings.policy);
     const timestamps = formatTimestamps(versions.flatMap((version) => policy.timeOf?.(version) ?? []));
     const stored = readStoredKey(store.state, key);
     // A node that has overwritten a write before the conflict has no record of its loss, so all nodes are asked.

@@ -13,7 +13,7 @@ import type { ReplabError } from '../control/errors/errors.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
-import type { ConditionRow } from './condition.ts';
+import type { ConditionDefinition } from './condition.ts';
 import type { DiffNodes } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import type { Guarantee } from './session/guarantees.ts';
@@ -51,7 +51,7 @@ export interface ClientRules {
   /** For modes in which each region has one node that takes writes. */
   readonly regional?: RegionalRules;
   /** The conditions of `wait` that have another meaning in this mode. */
-  readonly conditions?: Readonly<Record<string, Omit<ConditionRow, 'summary'>>>;
+  readonly conditions?: Readonly<Record<string, Omit<ConditionDefinition, 'summary'>>>;
   /** For modes in which nodes discard writes that other nodes lack. */
   readonly losses: LossRules | null;
   /** The condition of `wait` that is true once nodes that were down or cut off take part again. */

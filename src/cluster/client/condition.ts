@@ -34,7 +34,7 @@ export function unmet(node: NodeId | null, clause: string): Unmet {
 export type Condition = (snapshot: Snapshot) => Unmet | null;
 
 /** An entry of the table of conditions. */
-export interface ConditionRow {
+export interface ConditionDefinition {
   readonly summary: string;
   /** `nodes`: the nodes that the user named; empty if the user named none. */
   create(nodes: readonly NodeId[], kind: ClientKind): Condition;

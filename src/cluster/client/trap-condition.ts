@@ -6,9 +6,9 @@ import { advise } from '../../lib/advice.ts';
 import { hasReaderFailed, readerFailure } from '../../model/commit.ts';
 import { describeTrapState, listTrapBlindSpots } from '../../model/trap-words.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { unmet, type Condition, type ConditionRow } from './condition.ts';
+import { unmet, type Condition, type ConditionDefinition } from './condition.ts';
 
-export const trapCondition: ConditionRow = {
+export const trapCondition: ConditionDefinition = {
   summary: 'there is a trap, and every trap has fired',
   create: createTrapped,
   describe: ({ faults }) =>

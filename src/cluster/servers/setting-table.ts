@@ -2,7 +2,7 @@
  * Each real engine lists the settings of its servers that replab changes, each with its reason. The table is the one source for
  * the configuration that a server gets, for the output of `replab engines NAME`, and for the settings that `--config` refuses.
  *
- * For example, the entry `{ name: 'chttpd.port', ...sharedRows.port }` gives each node its own port, and is printed as
+ * For example, the entry `{ name: 'chttpd.port', ...sharedSettings.port }` gives each node its own port, and is printed as
  * "(a free port)". `--config` refuses that setting, and points to `--port`.
  */
 import type { ServerConfig } from '../../model/spec.ts';
@@ -15,7 +15,7 @@ import type { ServerNode, ServerView } from './server.ts';
 export type ConfigValues = Readonly<Record<string, string>>;
 
 /** A setting of a server that replab does not leave at its default. */
-export interface SettingRow<N extends ServerView = ServerNode> {
+export interface SettingDefinition<N extends ServerView = ServerNode> {
   readonly name: string;
   /** With `ofNode`, this is only printed: the usual value, or a description in parentheses. */
   readonly value: string | number | ((options: ModeOptions) => string | number);
@@ -36,8 +36,8 @@ export interface ReservedSettings {
 }
 
 export interface SettingTable {
-  /** `when` names the clusters that have the rows; null: all. */
-  readonly groups: readonly { readonly when: string | null; readonly rows: readonly SettingRow[] }[];
+  /** `when` names the clusters that have these settings; null: all. */
+  readonly groups: readonly { readonly when: string | null; readonly rows: readonly SettingDefinition[] }[];
   readonly reserved: readonly ReservedSettings[];
   /** Settings that run a program, load code or name a file. A lab or an answer file cannot give them. */
   readonly unsafeInLabs: readonly RegExp[];
@@ -56,14 +56,14 @@ export interface SettingTrial {
   findRefusal(output: Readonly<Record<'stdout' | 'stderr', string>>): string | undefined;
 }
 
-/** The `ofNode` of a row whose value only the recipe or the control knows. */
+/** The `ofNode` of a setting whose value only the recipe or the control knows. */
 export const setElsewhere = (): undefined => undefined;
 
 /** The usual part of `unsafeInLabs`. The settings of a module have a dot, and may do anything. */
 export const sharedUnsafeNames = /command|cmd|librar|plugin|module|provider|debug|file(?!_size)|dir|path|\./;
 
 /** The reasons that all engines share. */
-export const sharedRows = {
+export const sharedSettings = {
   address: { value: '127.0.0.1', why: 'only this machine may reach the server', owned: true },
   port: {
     value: '(a free port)',
@@ -82,11 +82,11 @@ export const sharedRows = {
     why: 'replab chooses the source of each follower',
     owned: '`replab switchover`',
   },
-} as const satisfies Record<string, Omit<SettingRow, 'name'>>;
+} as const satisfies Record<string, Omit<SettingDefinition, 'name'>>;
 
 export const sharedReserves = {
   listeners: { why: 'a server listens only on its port at 127.0.0.1, without TLS' },
-  paths: { why: sharedRows.path.why, instead: sharedRows.path.owned },
+  paths: { why: sharedSettings.path.why, instead: sharedSettings.path.owned },
   log: { why: 'replab reads the log of the server', instead: '`replab logs`' },
 } as const;
 
@@ -104,26 +104,31 @@ export function readNodeConfig(node: ServerView): ConfigValues {
   return pickNodeConfig(node.readSetting().config, node.id);
 }
 
-export function readRowValue({ value }: Pick<SettingRow, 'value'>, options: ModeOptions): string {
+export function readSettingValue({ value }: Pick<SettingDefinition, 'value'>, options: ModeOptions): string {
   return String(typeof value === 'function' ? value(options) : value);
 }
 
-/** The values of only these rows at a node. `--config` wins. */
-export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[], node: N): ConfigValues {
+/** The values of only these settings at a node. `--config` wins. */
+export function resolveListedSettings<N extends ServerView>(
+  listed: readonly SettingDefinition<N>[],
+  node: N,
+): ConfigValues {
   const given = readNodeConfig(node);
   const { options, isPatient } = node.readSetting();
-  const entries = rows.flatMap((row) => {
-    const onSlowLink = isPatient ? row.onSlowLink : undefined;
+  const entries = listed.flatMap((setting) => {
+    const onSlowLink = isPatient ? setting.onSlowLink : undefined;
     const value =
-      given[row.name] ?? onSlowLink ?? (row.ofNode ? row.ofNode(node) : readRowValue(row, options));
-    return value === undefined ? [] : [[row.name, String(value)] as const];
+      given[setting.name] ??
+      onSlowLink ??
+      (setting.ofNode ? setting.ofNode(node) : readSettingValue(setting, options));
+    return value === undefined ? [] : [[setting.name, String(value)] as const];
   });
   return Object.fromEntries(entries);
 }
 
-/** All settings of a node: those of `--config`, and those of the rows. */
-export function resolveSettings(rows: readonly SettingRow[], node: ServerNode): ConfigValues {
-  return { ...readNodeConfig(node), ...resolveRows(rows, node) };
+/** All settings of a node: those of `--config`, and those that are listed. */
+export function resolveSettings(listed: readonly SettingDefinition[], node: ServerNode): ConfigValues {
+  return { ...readNodeConfig(node), ...resolveListedSettings(listed, node) };
 }
 
 /** Why equal positions do not prove equal data under this `--config`, as a clause; null if they do. See `Engine.filters`. */

@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import type { QuorumControl } from '../../cluster/servers/quorum-control.ts';
 import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import {
-  resolveRows,
+  resolveListedSettings,
   resolveSettings,
   type ConfigValues,
-  type SettingRow,
+  type SettingDefinition,
 } from '../../cluster/servers/setting-table.ts';
 import { requireSameIncarnation } from '../../cluster/servers/disks/disk-incarnation.ts';
 import { nameErlangNode } from './documents.ts';
@@ -20,13 +20,13 @@ import { CouchMeshControl } from './mesh-control.ts';
 import { startPortMapper } from './port-mapper.ts';
 import { CouchQuorumControl } from './quorum-control.ts';
 import {
-  couchRows,
+  couchSettings,
   deriveSecret,
-  erlangRows,
-  joinedErlangRows,
-  meshRows,
-  quorumRows,
-  singleErlangRows,
+  erlangSettings,
+  joinedErlangSettings,
+  meshSettings,
+  quorumSettings,
+  singleErlangSettings,
 } from './setting-table.ts';
 
 /** The arguments of the package's own vm.args that replab keeps. */
@@ -45,22 +45,22 @@ export const couchQuorumRecipe: ServerRecipe<QuorumControl> = {
   control: (view) => new CouchQuorumControl(view),
   async prepare(node) {
     await requireSameIncarnation(node);
-    return await prepareCouchServer(node, quorumRows, joinedErlangRows);
+    return await prepareCouchServer(node, quorumSettings, joinedErlangSettings);
   },
 };
 
 export const couchMeshRecipe: ServerRecipe = {
   stopSignal: couchQuorumRecipe.stopSignal,
   control: (view) => new CouchMeshControl(view),
-  prepare: (node) => prepareCouchServer(node, meshRows, singleErlangRows),
+  prepare: (node) => prepareCouchServer(node, meshSettings, singleErlangSettings),
 };
 
 async function prepareCouchServer(
   node: ServerNode,
-  modeRows: readonly SettingRow[],
-  modeErlangRows: readonly SettingRow[],
+  modeSettings: readonly SettingDefinition[],
+  modeErlangSettings: readonly SettingDefinition[],
 ): Promise<ServerCommands> {
-  const settings = resolveSettings([...couchRows, ...modeRows], node);
+  const settings = resolveSettings([...couchSettings, ...modeSettings], node);
   const { dir, installation, id } = node;
   const cookie = join(dir, '.erlang.cookie');
   const replabIni = join(dir, 'replab.ini');
@@ -80,9 +80,9 @@ async function prepareCouchServer(
   };
   // The start script cannot follow a link if its folder has a space in its name.
   const script = realpathSync(installation.server);
-  const flags = Object.entries(resolveRows([...modeErlangRows, ...erlangRows], node)).flatMap(
-    ([name, value]) => [...name.split(' '), value],
-  );
+  const flags = Object.entries(
+    resolveListedSettings([...modeErlangSettings, ...erlangSettings], node),
+  ).flatMap(([name, value]) => [...name.split(' '), value]);
   return {
     server: [
       '/usr/bin/env',

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import {
   sharedReserves,
-  sharedRows,
-  type SettingRow,
+  sharedSettings,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import { parseDuration } from '../../lib/duration.ts';
@@ -40,23 +40,23 @@ export function countSyncJobs(options: ModeOptions): number {
   return options['anti-entropy'] === 'off' ? 0 : 10;
 }
 
-function pathRow(name: string): SettingRow {
-  return { name, ...sharedRows.path, ofNode: ({ dir }) => join(dir, 'data') };
+function pathSetting(name: string): SettingDefinition {
+  return { name, ...sharedSettings.path, ofNode: ({ dir }) => join(dir, 'data') };
 }
 
-function secretRow(name: string, why: string, ofNode: (node: ServerNode) => string): SettingRow {
+function secretSetting(name: string, why: string, ofNode: (node: ServerNode) => string): SettingDefinition {
   return { name, value: '(random, and the same on all nodes)', ofNode, why, owned: true };
 }
 
 /** A name is the section of the ini file, a dot, and the key. */
-export const couchRows: readonly SettingRow[] = [
-  { name: 'chttpd.bind_address', ...sharedRows.address },
-  { name: 'chttpd.port', ...sharedRows.port },
-  pathRow('couchdb.database_dir'),
-  pathRow('couchdb.view_index_dir'),
-  pathRow('smoosh.state_dir'),
-  secretRow('admins.admin', 'other users of the machine must not get in', hashPassword),
-  secretRow('chttpd_auth.secret', 'a session of a client works at every node', (node) =>
+export const couchSettings: readonly SettingDefinition[] = [
+  { name: 'chttpd.bind_address', ...sharedSettings.address },
+  { name: 'chttpd.port', ...sharedSettings.port },
+  pathSetting('couchdb.database_dir'),
+  pathSetting('couchdb.view_index_dir'),
+  pathSetting('smoosh.state_dir'),
+  secretSetting('admins.admin', 'other users of the machine must not get in', hashPassword),
+  secretSetting('chttpd_auth.secret', 'a session of a client works at every node', (node) =>
     deriveSecret(node, 'session'),
   ),
   {
@@ -69,8 +69,8 @@ export const couchRows: readonly SettingRow[] = [
   { name: 'log.writer', value: 'stderr', ...sharedReserves.log, owned: sharedReserves.log.instead },
 ];
 
-export const quorumRows: readonly SettingRow[] = [
-  secretRow('couchdb.uuid', 'clients that replicate see one server, whichever node answers', (node) =>
+export const quorumSettings: readonly SettingDefinition[] = [
+  secretSetting('couchdb.uuid', 'clients that replicate see one server, whichever node answers', (node) =>
     deriveSecret(node, 'uuid'),
   ),
   {
@@ -92,7 +92,7 @@ export const quorumRows: readonly SettingRow[] = [
 /** Only single nodes have this setting. It tells the driver which database the nodes have in common. */
 export const replicatedSetting = 'replab.replicated_database';
 
-export const meshRows: readonly SettingRow[] = [
+export const meshSettings: readonly SettingDefinition[] = [
   { name: 'cluster.n', value: 1, why: 'each node is a server of its own', owned: '--mode' },
   {
     name: replicatedSetting,
@@ -126,7 +126,7 @@ export const meshRows: readonly SettingRow[] = [
 ];
 
 const erlangPort = {
-  ...sharedRows.port,
+  ...sharedSettings.port,
   ofNode: ({ ports }: ServerNode) => ports['erlang'],
   owned: true,
 } as const;
@@ -134,8 +134,8 @@ const manyNodes = { why: 'many nodes share the cores and the memory of one machi
 const noSpinning = { value: 'none', why: 'an idle node must not keep a core busy', owned: true } as const;
 
 /** The arguments of Erlang's virtual machine with which the nodes of a cluster connect. */
-export const joinedErlangRows: readonly SettingRow[] = [
-  { name: '-kernel inet_dist_use_interface', ...sharedRows.address, value: '{127,0,0,1}' },
+export const joinedErlangSettings: readonly SettingDefinition[] = [
+  { name: '-kernel inet_dist_use_interface', ...sharedSettings.address, value: '{127,0,0,1}' },
   {
     name: '-kernel inet_dist_listen_min',
     ...erlangPort,
@@ -154,12 +154,12 @@ export const joinedErlangRows: readonly SettingRow[] = [
   },
 ];
 
-export const singleErlangRows: readonly SettingRow[] = [
+export const singleErlangSettings: readonly SettingDefinition[] = [
   { name: '-dist_listen', value: 'false', why: 'single nodes talk only HTTP to each other', owned: true },
 ];
 
 /** The arguments of Erlang's virtual machine in all modes. */
-export const erlangRows: readonly SettingRow[] = [
+export const erlangSettings: readonly SettingDefinition[] = [
   { name: '-start_epmd', value: 'false', why: 'replab tells each node the ports of its links', owned: true },
   { name: '+S', value: '1:1', ...manyNodes },
   { name: '+SDcpu', value: 1, ...manyNodes },
@@ -170,9 +170,9 @@ export const erlangRows: readonly SettingRow[] = [
 
 export const couchSettingTable: SettingTable = {
   groups: [
-    { when: null, rows: [...couchRows, ...erlangRows] },
-    { when: '--mode leaderless', rows: [...quorumRows, ...joinedErlangRows] },
-    { when: '--mode multi-leader', rows: [...meshRows, ...singleErlangRows] },
+    { when: null, rows: [...couchSettings, ...erlangSettings] },
+    { when: '--mode leaderless', rows: [...quorumSettings, ...joinedErlangSettings] },
+    { when: '--mode multi-leader', rows: [...meshSettings, ...singleErlangSettings] },
   ],
   reserved: [
     { names: /^[^.]*$|\.$/, why: 'a setting of CouchDB is SECTION.KEY, as in chttpd.enable_cors' },

@@ -21,7 +21,7 @@ import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
 import { EtcdControl } from './control.ts';
 import { majorityOf } from '../../replication/quorum.ts';
 import { resolveSettings } from '../../cluster/servers/setting-table.ts';
-import { etcdRows, toEtcdFileValue } from './setting-table.ts';
+import { etcdSettings, toEtcdFileValue } from './setting-table.ts';
 
 const joinMs = 15_000;
 
@@ -64,7 +64,7 @@ function servesPeers({ endpoint: { host }, ports, signal }: ServerNode): Promise
 }
 
 function describeServer(node: ServerNode): object {
-  const settings = Object.entries(resolveSettings(etcdRows, node));
+  const settings = Object.entries(resolveSettings(etcdSettings, node));
   return Object.fromEntries(settings.map(([name, text]) => [name, toEtcdFileValue(name, text)]));
 }
 

@@ -7,9 +7,9 @@ import {
   readNodeConfig,
   setElsewhere,
   sharedReserves,
-  sharedRows,
+  sharedSettings,
   sharedUnsafeNames,
-  type SettingRow,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import { parseDuration } from '../../lib/duration.ts';
@@ -33,13 +33,13 @@ const announced = {
 const smallDisk = 'a long load must not fill the disk';
 const retention = 'auto-compaction-retention';
 
-export const etcdRows: readonly SettingRow[] = [
-  { name: 'data-dir', ...sharedRows.path, ofNode: ({ dir }) => join(dir, 'data') },
-  { name: 'listen-client-urls', ...sharedRows.port, ofNode: ({ endpoint }) => urlAt(endpoint.port) },
+export const etcdSettings: readonly SettingDefinition[] = [
+  { name: 'data-dir', ...sharedSettings.path, ofNode: ({ dir }) => join(dir, 'data') },
+  { name: 'listen-client-urls', ...sharedSettings.port, ofNode: ({ endpoint }) => urlAt(endpoint.port) },
   {
     name: 'listen-peer-urls',
-    ...sharedRows.address,
-    value: sharedRows.port.value,
+    ...sharedSettings.address,
+    value: sharedSettings.port.value,
     ofNode: ({ ports }) => urlAt(ports['peer']!),
   },
   { name: 'advertise-client-urls', ...announced, ofNode: ({ linkPort }) => urlAt(linkPort) },
@@ -113,7 +113,7 @@ export function toEtcdFileValue(name: string, text: string): unknown {
 }
 
 export const etcdSettingTable: SettingTable = {
-  groups: [{ when: null, rows: etcdRows }],
+  groups: [{ when: null, rows: etcdSettings }],
   unsafeInLabs: [sharedUnsafeNames],
   reserved: [
     { names: /^config-file$/, why: 'replab must see each setting', instead: 'a list in replab.yaml' },

@@ -16,11 +16,11 @@ import { readBinlogTail } from './binlog-tail.ts';
 import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
-import { mariaLeaderRows } from './setting-table.ts';
+import { mariaLeaderSettings } from './setting-table.ts';
 
 export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
   stopSignal: 'SIGTERM',
-  prepare: (node) => prepareMariaServer(node, mariaLeaderRows),
+  prepare: (node) => prepareMariaServer(node, mariaLeaderSettings),
   explainFailedStart: explainMariaStart,
   control: (node) => new MariaLeaderControl(node, new MariaAdmin(node, true)),
 };

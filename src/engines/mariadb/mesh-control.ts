@@ -17,12 +17,12 @@ import { MariaAdmin } from './admin.ts';
 import { copyMariaData } from './copy.ts';
 import { findLastGtid, parseGtids } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
-import { mariaMeshRows } from './setting-table.ts';
+import { mariaMeshSettings } from './setting-table.ts';
 import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 
 export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
   stopSignal: 'SIGTERM',
-  prepare: (node) => prepareMariaServer(node, mariaMeshRows),
+  prepare: (node) => prepareMariaServer(node, mariaMeshSettings),
   explainFailedStart: explainMariaStart,
   control: (node) => new MariaMeshControl(node),
 };

@@ -4,44 +4,44 @@
  */
 import {
   setElsewhere,
-  sharedRows,
-  type SettingRow,
+  sharedSettings,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import {
   defineSettingTable,
-  familyInstallRows,
-  familyRows,
+  familyInstallSettings,
+  familySettings,
   oneMachine,
-  unnamedRows,
+  unnamedSettings,
 } from '../mysql-family/setting-table.ts';
 
-const { nodeNumber } = unnamedRows;
+const { nodeNumber } = unnamedSettings;
 
 /** The installation needs these too. */
-export const mariaInstallRows: readonly SettingRow[] = [
+export const mariaInstallSettings: readonly SettingDefinition[] = [
   // Relative to the data directory. A colon in a full path would separate several directories.
-  { name: 'tmpdir', ...sharedRows.path, ofNode: () => '../tmp' },
-  ...familyInstallRows,
+  { name: 'tmpdir', ...sharedSettings.path, ofNode: () => '../tmp' },
+  ...familyInstallSettings,
   { name: 'innodb_log_file_size', value: '8M', why: oneMachine },
   { name: 'aria_pagecache_buffer_size', value: '1M', why: oneMachine },
 ];
 
-export const mariaCommonRows: readonly SettingRow[] = [
-  ...familyRows,
-  ...mariaInstallRows,
+export const mariaCommonSettings: readonly SettingDefinition[] = [
+  ...familySettings,
+  ...mariaInstallSettings,
   { name: 'server_id', ...nodeNumber, why: 'a GTID says which node wrote it' },
-  { name: 'log_slave_updates', ...unnamedRows.logsCopies },
-  { name: 'slave_net_timeout', ...unnamedRows.silence },
-  { name: 'skip_slave_start', ...unnamedRows.startsStopped },
+  { name: 'log_slave_updates', ...unnamedSettings.logsCopies },
+  { name: 'slave_net_timeout', ...unnamedSettings.silence },
+  { name: 'skip_slave_start', ...unnamedSettings.startsStopped },
 ];
 
-export const mariaLeaderRows: readonly SettingRow[] = [
+export const mariaLeaderSettings: readonly SettingDefinition[] = [
   { name: 'gtid_strict_mode', value: 'ON', why: 'a follower whose log has forked must halt', owned: true },
-  { name: 'rpl_semi_sync_master_enabled', ...unnamedRows.waits },
-  { name: 'rpl_semi_sync_master_timeout', ...unnamedRows.waitsFor },
-  { name: 'rpl_semi_sync_slave_enabled', ...unnamedRows.answers },
+  { name: 'rpl_semi_sync_master_enabled', ...unnamedSettings.waits },
+  { name: 'rpl_semi_sync_master_timeout', ...unnamedSettings.waitsFor },
+  { name: 'rpl_semi_sync_slave_enabled', ...unnamedSettings.answers },
   {
     name: 'rpl_semi_sync_slave_kill_conn_timeout',
     value: 1,
@@ -51,7 +51,7 @@ export const mariaLeaderRows: readonly SettingRow[] = [
 
 const ownIds = 'each leader gives out ids of its own';
 
-export const mariaMeshRows: readonly SettingRow[] = [
+export const mariaMeshSettings: readonly SettingDefinition[] = [
   { name: 'auto_increment_increment', value: '(the number of nodes)', ofNode: setElsewhere, why: ownIds },
   { name: 'auto_increment_offset', value: nodeNumber.value, ofNode: ({ id }) => diskOf(id), why: ownIds },
   { name: 'gtid_domain_id', ...nodeNumber, why: 'replab reads the position of a leader in its domain' },
@@ -64,7 +64,7 @@ export const mariaMeshRows: readonly SettingRow[] = [
 ];
 
 export const mariaSettingTable: SettingTable = defineSettingTable([
-  { when: null, rows: mariaCommonRows },
-  { when: '--mode single-leader', rows: mariaLeaderRows },
-  { when: '--mode multi-leader', rows: mariaMeshRows },
+  { when: null, rows: mariaCommonSettings },
+  { when: '--mode single-leader', rows: mariaLeaderSettings },
+  { when: '--mode multi-leader', rows: mariaMeshSettings },
 ]);

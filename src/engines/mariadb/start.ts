@@ -3,11 +3,15 @@ import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { installData } from '../../cluster/servers/disks/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
-import { resolveRows, type ConfigValues, type SettingRow } from '../../cluster/servers/setting-table.ts';
+import {
+  resolveListedSettings,
+  type ConfigValues,
+  type SettingDefinition,
+} from '../../cluster/servers/setting-table.ts';
 import { mysqlLogins } from '../mysql-family/accounts.ts';
 import { formatServerFlags } from '../mysql-family/setting-table.ts';
 import { prepareFamilyServer } from '../mysql-family/start.ts';
-import { mariaCommonRows, mariaInstallRows } from './setting-table.ts';
+import { mariaCommonSettings, mariaInstallSettings } from './setting-table.ts';
 
 /** With these, a client could write at a follower, steer replication, or act as another user who can. */
 const adminRights = [
@@ -24,9 +28,12 @@ const adminRights = [
   'FILE',
 ];
 
-export function prepareMariaServer(node: ServerNode, more: readonly SettingRow[]): Promise<ServerCommands> {
+export function prepareMariaServer(
+  node: ServerNode,
+  more: readonly SettingDefinition[],
+): Promise<ServerCommands> {
   return prepareFamilyServer(node, {
-    rows: [...mariaCommonRows, ...more],
+    rows: [...mariaCommonSettings, ...more],
     install: (data, format) => install(node, data, format),
     loginStatements: listLoginStatements(node.endpoint.password ?? ''),
   });
@@ -51,7 +58,7 @@ function install(node: ServerNode, data: string, format: ConfigValues): Promise<
     '--datadir=./data',
     '--skip-test-db',
     '--skip-name-resolve',
-    ...formatServerFlags({ ...resolveRows(mariaInstallRows, node), ...format }),
+    ...formatServerFlags({ ...resolveListedSettings(mariaInstallSettings, node), ...format }),
   ];
   return installData(node, {
     data,

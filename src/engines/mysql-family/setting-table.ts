@@ -7,22 +7,22 @@ import { join } from 'node:path';
 import {
   setElsewhere,
   sharedReserves,
-  sharedRows,
+  sharedSettings,
   sharedUnsafeNames,
   type ConfigValues,
   type ReservedSettings,
-  type SettingRow,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { readBinlogFormat, readSilenceSeconds } from './options.ts';
 
-type UnnamedRow = Omit<SettingRow, 'name'>;
+type UnnamedSetting = Omit<SettingDefinition, 'name'>;
 
 export const oneMachine = 'all servers share one machine';
 
 /** The settings whose name differs, as with `log_slave_updates` and `log_replica_updates`. Each engine adds its `name`. */
-export const unnamedRows = {
+export const unnamedSettings = {
   nodeNumber: {
     value: '(the number of the node)',
     ofNode: ({ id }) => diskOf(id),
@@ -31,7 +31,7 @@ export const unnamedRows = {
   },
   logsCopies: { value: 'ON', why: 'each node can become the source of another', owned: true },
   silence: { value: readSilenceSeconds, why: 'follows --election-timeout; off on a slow link' },
-  startsStopped: { value: 'ON', why: sharedRows.source.why, owned: true },
+  startsStopped: { value: 'ON', why: sharedSettings.source.why, owned: true },
   waits: { value: 'OFF', ofNode: setElsewhere, why: 'follows --sync', owned: '--sync' },
   waitsFor: {
     value: '(that of the option)',
@@ -40,16 +40,16 @@ export const unnamedRows = {
     owned: '--sync-timeout and --on-sync-lost',
   },
   answers: { value: 'ON', why: '--sync can change at any time', owned: '--sync' },
-} as const satisfies Record<string, UnnamedRow>;
+} as const satisfies Record<string, UnnamedSetting>;
 
 /** The installation needs these too. */
-export const familyInstallRows: readonly SettingRow[] = [
+export const familyInstallSettings: readonly SettingDefinition[] = [
   { name: 'innodb_buffer_pool_size', value: '16M', why: oneMachine },
   { name: 'key_buffer_size', value: '64K', why: oneMachine },
   { name: 'innodb_use_native_aio', value: 'OFF', why: oneMachine },
 ];
 
-export const userRow: SettingRow = {
+export const userSetting: SettingDefinition = {
   name: 'user',
   value: '(the user of replab)',
   ofNode: () => (process.getuid?.() === 0 ? 'root' : undefined),
@@ -57,28 +57,28 @@ export const userRow: SettingRow = {
   owned: true,
 };
 
-export const familyRows: readonly SettingRow[] = [
-  { name: 'bind_address', ...sharedRows.address },
-  { name: 'port', ...sharedRows.port },
+export const familySettings: readonly SettingDefinition[] = [
+  { name: 'bind_address', ...sharedSettings.address },
+  { name: 'port', ...sharedSettings.port },
   { name: 'socket', value: '', why: 'a socket would lead past the faults', owned: true },
   { name: 'skip_name_resolve', value: 'ON', why: 'the accounts name the address 127.0.0.1', owned: true },
-  userRow,
+  userSetting,
   {
     name: 'init_file',
-    value: sharedRows.path.value,
+    value: sharedSettings.path.value,
     ofNode: ({ dir }) => join(dir, 'init.sql'),
     why: 'replab creates its accounts with it',
     owned: '--init',
   },
   {
     name: 'secure_file_priv',
-    value: sharedRows.path.value,
+    value: sharedSettings.path.value,
     ofNode: ({ dir }) => join(dir, 'tmp'),
     why: 'SQL must not reach other files',
   },
-  { name: 'datadir', ...sharedRows.path, ofNode: ({ dir }) => join(dir, 'data') },
-  { name: 'pid_file', ...sharedRows.path, ofNode: () => 'server.pid' },
-  { name: 'relay_log', ...sharedRows.path, ofNode: () => 'relay' },
+  { name: 'datadir', ...sharedSettings.path, ofNode: ({ dir }) => join(dir, 'data') },
+  { name: 'pid_file', ...sharedSettings.path, ofNode: () => 'server.pid' },
+  { name: 'relay_log', ...sharedSettings.path, ofNode: () => 'relay' },
   { name: 'max_connections', value: 1000, why: 'each client of `replab load` has a connection' },
   { name: 'max_allowed_packet', value: '64M', why: 'the largest write of replab must fit into a statement' },
   {

@@ -6,7 +6,7 @@ import {
   readNodeConfig,
   resolveSettings,
   type ConfigValues,
-  type SettingRow,
+  type SettingDefinition,
 } from '../../cluster/servers/setting-table.ts';
 import { formatServerFlags } from './setting-table.ts';
 import { createKeyTable } from './tables.ts';
@@ -14,7 +14,7 @@ import { createKeyTable } from './tables.ts';
 /** The parts of a start in which MariaDB and MySQL differ. */
 export interface StartPlan {
   /** The settings of the server. */
-  readonly rows: readonly SettingRow[];
+  readonly rows: readonly SettingDefinition[];
   /** Fills `data`, an empty directory. `format`: the user's settings that shape the data files. */
   install(data: string, format: ConfigValues): Promise<void>;
   /** They create the accounts of `mysqlLogins`, or bring them up to date. */

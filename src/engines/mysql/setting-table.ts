@@ -6,16 +6,16 @@ import { join } from 'node:path';
 import {
   setElsewhere,
   sharedReserves,
-  sharedRows,
-  type SettingRow,
+  sharedSettings,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import {
   defineSettingTable,
-  familyInstallRows,
-  familyRows,
+  familyInstallSettings,
+  familySettings,
   oneMachine,
-  unnamedRows,
+  unnamedSettings,
 } from '../mysql-family/setting-table.ts';
 
 const plugins = 'semisync_source.so;semisync_replica.so';
@@ -23,8 +23,8 @@ const withoutTls = { why: 'the proxy reads the traffic of clients', owned: true 
 const needsGtids = { value: 'ON', why: 'replab reads positions from GTIDs', owned: true } as const;
 
 /** The installation needs these too. */
-export const mysqlInstallRows: readonly SettingRow[] = [
-  ...familyInstallRows,
+export const mysqlInstallSettings: readonly SettingDefinition[] = [
+  ...familyInstallSettings,
   { name: 'innodb_redo_log_capacity', value: '8M', why: oneMachine },
   { name: 'innodb_log_buffer_size', value: '1M', why: oneMachine },
   { name: 'innodb_log_writer_threads', value: 'OFF', why: oneMachine },
@@ -34,25 +34,25 @@ export const mysqlInstallRows: readonly SettingRow[] = [
   { name: 'auto_generate_certs', value: 'OFF', ...withoutTls },
 ];
 
-export const mysqlRows: readonly SettingRow[] = [
-  ...familyRows,
+export const mysqlSettings: readonly SettingDefinition[] = [
+  ...familySettings,
   // A colon in a full path would separate several directories, and MySQL takes no relative path. It then uses /tmp.
   {
     name: 'tmpdir',
-    ...sharedRows.path,
+    ...sharedSettings.path,
     ofNode: ({ dir }) => (dir.includes(':') ? undefined : join(dir, 'tmp')),
   },
-  ...mysqlInstallRows,
+  ...mysqlInstallSettings,
   {
     name: 'innodb_doublewrite',
     value: 'OFF',
     ofNode: ({ durability }) => (durability === 'full' ? 'ON' : 'OFF'),
     why: 'a kill tears no page; ON with --durability full',
   },
-  { name: 'server_id', ...unnamedRows.nodeNumber },
+  { name: 'server_id', ...unnamedSettings.nodeNumber },
   { name: 'gtid_mode', ...needsGtids },
   { name: 'enforce_gtid_consistency', ...needsGtids },
-  { name: 'log_replica_updates', ...unnamedRows.logsCopies },
+  { name: 'log_replica_updates', ...unnamedSettings.logsCopies },
   {
     name: 'replica_preserve_commit_order',
     value: 'ON',
@@ -64,15 +64,15 @@ export const mysqlRows: readonly SettingRow[] = [
     value: 'ON',
     why: '`replab log` shows the statement that has changed the rows',
   },
-  { name: 'replica_net_timeout', ...unnamedRows.silence },
-  { name: 'skip_replica_start', ...unnamedRows.startsStopped },
+  { name: 'replica_net_timeout', ...unnamedSettings.silence },
+  { name: 'skip_replica_start', ...unnamedSettings.startsStopped },
   {
     name: 'plugin_load_add',
     value: plugins,
     why: 'semi-synchronous replication needs these',
     owned: 'plugin_load',
   },
-  { name: 'rpl_semi_sync_source_enabled', ...unnamedRows.waits },
+  { name: 'rpl_semi_sync_source_enabled', ...unnamedSettings.waits },
   {
     name: 'rpl_semi_sync_source_wait_for_replica_count',
     value: 1,
@@ -80,12 +80,12 @@ export const mysqlRows: readonly SettingRow[] = [
     why: 'follows --sync',
     owned: '--sync',
   },
-  { name: 'rpl_semi_sync_source_timeout', ...unnamedRows.waitsFor },
-  { name: 'rpl_semi_sync_replica_enabled', ...unnamedRows.answers },
+  { name: 'rpl_semi_sync_source_timeout', ...unnamedSettings.waitsFor },
+  { name: 'rpl_semi_sync_replica_enabled', ...unnamedSettings.answers },
 ];
 
 export const mysqlSettingTable: SettingTable = defineSettingTable(
-  [{ when: null, rows: mysqlRows }],
+  [{ when: null, rows: mysqlSettings }],
   [
     { names: /^(?:mysqlx_|admin_|tls_|group_replication)/, ...sharedReserves.listeners },
     { names: /^(?:initialize|validate_config|daemonize|offline_mode)/, why: 'the server would not serve' },

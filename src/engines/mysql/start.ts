@@ -3,16 +3,16 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { installData } from '../../cluster/servers/disks/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
-import { resolveRows, type ConfigValues } from '../../cluster/servers/setting-table.ts';
-import { formatServerFlags, userRow } from '../mysql-family/setting-table.ts';
+import { resolveListedSettings, type ConfigValues } from '../../cluster/servers/setting-table.ts';
+import { formatServerFlags, userSetting } from '../mysql-family/setting-table.ts';
 import { prepareFamilyServer } from '../mysql-family/start.ts';
 import { startUuid } from './lineage.ts';
 import { listLoginStatements } from './logins.ts';
-import { mysqlInstallRows, mysqlRows } from './setting-table.ts';
+import { mysqlInstallSettings, mysqlSettings } from './setting-table.ts';
 
 export async function prepareMysqlServer(node: ServerNode): Promise<ServerCommands> {
   const commands = await prepareFamilyServer(node, {
-    rows: mysqlRows,
+    rows: mysqlSettings,
     install: (data, format) => install(node, data, format),
     loginStatements: listLoginStatements(node.endpoint.password ?? ''),
   });
@@ -21,7 +21,10 @@ export async function prepareMysqlServer(node: ServerNode): Promise<ServerComman
 }
 
 function install(node: ServerNode, data: string, format: ConfigValues): Promise<void> {
-  const flags = formatServerFlags({ ...resolveRows([userRow, ...mysqlInstallRows], node), ...format });
+  const flags = formatServerFlags({
+    ...resolveListedSettings([userSetting, ...mysqlInstallSettings], node),
+    ...format,
+  });
   const program = [
     node.installation.server,
     '--no-defaults',

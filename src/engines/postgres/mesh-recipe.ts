@@ -6,11 +6,11 @@ import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './logical/server.ts';
 import { resolveSettings } from '../../cluster/servers/setting-table.ts';
-import { pgCommonRows, pgLogicalRows, pgMeshRows } from './setting-table.ts';
+import { pgCommonSettings, pgLogicalSettings, pgMeshSettings } from './setting-table.ts';
 
 function planMesh(node: ServerNode): LogicalPlan {
   const others = node.readSetting().members.filter((id) => id !== node.id);
-  const settings = resolveSettings([...pgCommonRows, ...pgLogicalRows, ...pgMeshRows], node);
+  const settings = resolveSettings([...pgCommonSettings, ...pgLogicalSettings, ...pgMeshSettings], node);
   return { sources: others, readers: others, isMesh: true, settings };
 }
 

@@ -6,9 +6,9 @@
 import {
   setElsewhere,
   sharedReserves,
-  sharedRows,
+  sharedSettings,
   sharedUnsafeNames,
-  type SettingRow,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
@@ -25,13 +25,13 @@ const manyCheckpoints = 'a small WAL has many checkpoints, which would fill the 
 const anyMachine = 'results must not depend on the machine';
 const ofDatabase = { ofNode: setElsewhere, why: anyMachine, owned: 'CREATE DATABASE' };
 
-export const pgCommonRows: readonly SettingRow[] = [
-  { name: 'listen_addresses', ...sharedRows.address },
-  { name: 'port', ...sharedRows.port },
+export const pgCommonSettings: readonly SettingDefinition[] = [
+  { name: 'listen_addresses', ...sharedSettings.address },
+  { name: 'port', ...sharedSettings.port },
   { name: 'unix_socket_directories', value: '', why: 'a socket would lead past the faults', owned: true },
-  { name: 'data_directory', ...sharedRows.path, ofNode: setElsewhere },
-  { name: 'config_file', ...sharedRows.path, ofNode: setElsewhere },
-  { name: 'hba_file', ...sharedRows.path, ofNode: ({ dir }) => locatePgFiles(dir).hba },
+  { name: 'data_directory', ...sharedSettings.path, ofNode: setElsewhere },
+  { name: 'config_file', ...sharedSettings.path, ofNode: setElsewhere },
+  { name: 'hba_file', ...sharedSettings.path, ofNode: ({ dir }) => locatePgFiles(dir).hba },
   {
     name: 'cluster_name',
     value: '(the node)',
@@ -89,7 +89,7 @@ const readPatientMs = (options: ModeOptions): number =>
   Math.min(4 * readSettings(options).electionTimeoutMs, 2 ** 31 - 1);
 
 /** Standbys have the settings of a primary too, so that these hold from the first write after a promotion. */
-export const pgLeaderRows: readonly SettingRow[] = [
+export const pgLeaderSettings: readonly SettingDefinition[] = [
   {
     name: 'synchronous_standby_names',
     value: '',
@@ -131,8 +131,8 @@ export const pgLeaderRows: readonly SettingRow[] = [
   },
 ];
 
-export const pgPhysicalRows: readonly SettingRow[] = [
-  { name: 'primary_conninfo', ...sharedRows.source },
+export const pgPhysicalSettings: readonly SettingDefinition[] = [
+  { name: 'primary_conninfo', ...sharedSettings.source },
   {
     name: 'primary_slot_name',
     value: '',
@@ -150,14 +150,14 @@ export const pgPhysicalRows: readonly SettingRow[] = [
   },
 ];
 
-export const pgLogicalRows: readonly SettingRow[] = [
+export const pgLogicalSettings: readonly SettingDefinition[] = [
   { name: 'max_worker_processes', value: 108, why: manyNodes },
   { name: 'max_logical_replication_workers', value: 100, why: manyNodes },
   { name: 'wal_retrieve_retry_interval', value: '500ms', why: 'a halted subscription tries again soon' },
   { name: 'track_commit_timestamp', value: 'on', why: 'the server sees that another node has changed a row' },
 ];
 
-export const pgMeshRows: readonly SettingRow[] = [
+export const pgMeshSettings: readonly SettingDefinition[] = [
   {
     name: 'wal_sender_timeout',
     value: '6s',
@@ -180,11 +180,11 @@ export const pgMeshRows: readonly SettingRow[] = [
 
 export const pgSettingTable: SettingTable = {
   groups: [
-    { when: null, rows: pgCommonRows },
-    { when: '--mode single-leader', rows: pgLeaderRows },
-    { when: '--log wal', rows: pgPhysicalRows },
-    { when: '--log logical or --mode multi-leader', rows: pgLogicalRows },
-    { when: '--mode multi-leader', rows: pgMeshRows },
+    { when: null, rows: pgCommonSettings },
+    { when: '--mode single-leader', rows: pgLeaderSettings },
+    { when: '--log wal', rows: pgPhysicalSettings },
+    { when: '--log logical or --mode multi-leader', rows: pgLogicalSettings },
+    { when: '--mode multi-leader', rows: pgMeshSettings },
   ],
   unsafeInLabs: [sharedUnsafeNames],
   reserved: [

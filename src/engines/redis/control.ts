@@ -19,8 +19,8 @@ import { isRedisMaster, listRedisAncestors, readRedisPoint } from './log-point.t
 import { ResyncWatcher } from './resyncs.ts';
 import { SentinelControl } from './sentinel.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
-import { describeFilter, resolveRows } from '../../cluster/servers/setting-table.ts';
-import { redisLiveRows } from './setting-table.ts';
+import { describeFilter, resolveListedSettings } from '../../cluster/servers/setting-table.ts';
+import { redisLiveSettings } from './setting-table.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import { exportRedisBaseline } from './baseline.ts';
 import { AofOffsets } from './aof-tail.ts';
@@ -124,7 +124,7 @@ export class RedisControl implements LeaderControl {
 
   async configure(): Promise<void> {
     if (this.#view.isAttached) return;
-    const settings = resolveRows(redisLiveRows, this.#view);
+    const settings = resolveListedSettings(redisLiveSettings, this.#view);
     // A ping after the last write would be missing at the next leader, and this node would need a full copy.
     const held = this.#isHeld ? { 'repl-ping-replica-period': String(hourMs / 1000) } : {};
     await this.#line.call(['CONFIG', 'SET', ...Object.entries({ ...settings, ...held }).flat()]);

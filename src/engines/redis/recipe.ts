@@ -12,7 +12,7 @@ import { findRedisPort, readSavedSource, saveSource, writeRedisConfig } from './
 import { readRedisOption } from './mode.ts';
 import { prepareSentinel } from './sentinel.ts';
 import { resolveSettings } from '../../cluster/servers/setting-table.ts';
-import { redisServerRows } from './setting-table.ts';
+import { redisServerSettings } from './setting-table.ts';
 import { placeRedisBaseline } from './baseline.ts';
 
 export function createRedisRecipe(hasSentinels: boolean): ServerRecipe<LeaderControl> {
@@ -38,7 +38,7 @@ async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerC
 
   await saveSource(node.dir, source);
   const config = await writeRedisConfig(node, 'redis.conf', [
-    ...Object.entries(resolveSettings(redisServerRows, node)),
+    ...Object.entries(resolveSettings(redisServerSettings, node)),
     // Port 0 leads nowhere: the source has left the cluster, and the supervisor will name a new one.
     ...(source === null ? [] : [['replicaof', '127.0.0.1', findRedisPort(setting, source) ?? 0]]),
   ]);

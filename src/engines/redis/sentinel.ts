@@ -17,8 +17,8 @@ import { findRedisPort, writeRedisConfig } from './files.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster } from './log-point.ts';
 import { majorityOf } from '../../replication/quorum.ts';
-import { resolveRows } from '../../cluster/servers/setting-table.ts';
-import { redisLiveRows, redisProcessRows } from './setting-table.ts';
+import { resolveListedSettings } from '../../cluster/servers/setting-table.ts';
+import { redisLiveSettings, redisProcessSettings } from './setting-table.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
 
 /** The name under which apps ask the Sentinels for the leader. */
@@ -67,7 +67,7 @@ export async function prepareSentinel(node: ServerNode, leader: NodeId): Promise
     ]),
   ];
   return await writeRedisConfig(node, 'sentinel.conf', [
-    ...Object.entries(resolveRows(redisProcessRows, node)),
+    ...Object.entries(resolveListedSettings(redisProcessSettings, node)),
     ['port', node.ports['sentinel']!],
     ...lines.map((words) => ['sentinel', ...words]),
     ...epochs.map((line) => line.split(' ')),
@@ -195,7 +195,7 @@ export class SentinelControl {
       await this.#server.call([
         'CONFIG',
         'SET',
-        ...Object.entries(resolveRows(redisLiveRows, this.#view)).flat(),
+        ...Object.entries(resolveListedSettings(redisLiveSettings, this.#view)).flat(),
       ]);
     }
   }

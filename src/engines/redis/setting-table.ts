@@ -4,9 +4,9 @@
  */
 import {
   sharedReserves,
-  sharedRows,
+  sharedSettings,
   sharedUnsafeNames,
-  type SettingRow,
+  type SettingDefinition,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import { hasSourceAddresses, sourceAddressOf } from '../../cluster/os/source-address.ts';
@@ -17,7 +17,7 @@ import { formatRedisConfig } from './files.ts';
 import { readRedisMs, readRedisOption } from './mode.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
 
-const password: Omit<SettingRow, 'name'> = {
+const password: Omit<SettingDefinition, 'name'> = {
   value: '(the password of the cluster)',
   ofNode: ({ endpoint }) => endpoint.password!,
   why: 'other users of the machine must stay out',
@@ -30,8 +30,8 @@ const takesSnapshots = (node: ServerView): boolean =>
   readRedisOption(node.readSetting().options, 'persistence') === 'rdb';
 
 /** A Sentinel has these too. */
-export const redisProcessRows: readonly SettingRow[] = [
-  { name: 'bind', ...sharedRows.address },
+export const redisProcessSettings: readonly SettingDefinition[] = [
+  { name: 'bind', ...sharedSettings.address },
   {
     name: 'bind-source-addr',
     value: '(an address of the node)',
@@ -39,7 +39,7 @@ export const redisProcessRows: readonly SettingRow[] = [
     why: 'with Sentinels, the proxy knows the calling node by it',
     owned: true,
   },
-  { name: 'dir', ...sharedRows.path, ofNode: ({ dir }) => dir },
+  { name: 'dir', ...sharedSettings.path, ofNode: ({ dir }) => dir },
   { name: 'requirepass', ...password },
   {
     name: 'set-proc-title',
@@ -50,7 +50,7 @@ export const redisProcessRows: readonly SettingRow[] = [
 ];
 
 /** The control sets these again while the server runs. */
-export const redisLiveRows: readonly SettingRow<ServerView>[] = [
+export const redisLiveSettings: readonly SettingDefinition<ServerView>[] = [
   {
     name: 'repl-backlog-size',
     value: (options) => parseSize(readRedisOption(options, 'log-keep'))!,
@@ -78,11 +78,11 @@ export const redisLiveRows: readonly SettingRow<ServerView>[] = [
   },
 ];
 
-export const redisServerRows: readonly SettingRow[] = [
-  ...redisProcessRows,
-  { name: 'port', ...sharedRows.port },
+export const redisServerSettings: readonly SettingDefinition[] = [
+  ...redisProcessSettings,
+  { name: 'port', ...sharedSettings.port },
   { name: 'masterauth', ...password },
-  { name: 'replicaof', ...sharedRows.source },
+  { name: 'replicaof', ...sharedSettings.source },
   {
     name: 'replica-announce-port',
     value: '(a port of the proxy)',
@@ -108,7 +108,7 @@ export const redisServerRows: readonly SettingRow[] = [
     ofNode: ({ durability }) => (durability === 'full' ? 'always' : 'no'),
     why: 'with everysec, a kill can lose writes; always with --durability full',
   },
-  ...redisLiveRows,
+  ...redisLiveSettings,
   { name: 'repl-diskless-sync', value: 'no', why: 'a copy from a file begins at once, and has a known size' },
   {
     name: 'repl-backlog-ttl',
@@ -135,7 +135,7 @@ export const redisServerRows: readonly SettingRow[] = [
 const lastLine = 'end-of-the-trial';
 
 export const redisSettingTable: SettingTable = {
-  groups: [{ when: null, rows: redisServerRows }],
+  groups: [{ when: null, rows: redisServerSettings }],
   unsafeInLabs: [sharedUnsafeNames],
   reserved: [
     { names: /^(?:tls-|rdma-|unixsocket)/, ...sharedReserves.listeners },
@@ -143,7 +143,7 @@ export const redisSettingTable: SettingTable = {
     { names: /^logfile$/, ...sharedReserves.log },
     { names: /^include$/, why: 'replab must see each setting', instead: 'a list in replab.yaml' },
     { names: /^(?:daemonize|supervised)$/, why: 'replab supervises the process' },
-    { names: /^(?:slaveof|cluster-enabled|replica-announce-ip)$/, why: sharedRows.source.why },
+    { names: /^(?:slaveof|cluster-enabled|replica-announce-ip)$/, why: sharedSettings.source.why },
     {
       names: /slave/,
       why: 'replab knows a setting only by its current name',

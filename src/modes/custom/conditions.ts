@@ -3,7 +3,7 @@ import {
   firstMissing,
   unmet,
   type Condition,
-  type ConditionRow,
+  type ConditionDefinition,
 } from '../../cluster/client/condition.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
@@ -36,7 +36,7 @@ export function findLeader({ health }: Snapshot): string | undefined {
 }
 
 /** The conditions of `wait` that rest on what the user's program prints about itself. */
-export const customConditions: Readonly<Record<string, Omit<ConditionRow, 'summary'>>> = {
+export const customConditions: Readonly<Record<string, Omit<ConditionDefinition, 'summary'>>> = {
   converged: { create: (nodes, kind) => requirePrinted('values', conditions.converged.create(nodes, kind)) },
   'caught-up': {
     create: (nodes) =>

@@ -1,7 +1,7 @@
 import type { Mode } from '../mode.ts';
 import { multiLeaderNotes } from './message-notes.ts';
 import { factsOf } from '../single-leader/facts.ts';
-import { rowOfPolicy } from './data/policies.ts';
+import { conflictPolicyOf } from './data/policies.ts';
 import { multiLeaderFields } from './observer/fields.ts';
 import { MultiLeaderObserver } from './observer/observer.ts';
 import { multiLeaderOptions } from './options.ts';
@@ -36,7 +36,7 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   fields: multiLeaderFields,
   findOptionsMistake: findSettingsMistake,
   replicasOfKey: (_, members) => members.length,
-  hasSiblings: (options) => rowOfPolicy(policyIn(options)).showsAll === true,
+  hasSiblings: (options) => conflictPolicyOf(policyIn(options)).showsAll === true,
   notes: multiLeaderNotes,
   factsOf,
   stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason }),

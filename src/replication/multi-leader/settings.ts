@@ -6,7 +6,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import { firstLayout, type Layout, type NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
-import { rowOfPolicy, type ConflictRules, type PolicyName } from './data/policies.ts';
+import { conflictPolicyOf, type ConflictRules, type PolicyName } from './data/policies.ts';
 import { movingHome, parseHomes, type HomeTable } from './homes.ts';
 import { splitList } from './list-setting.ts';
 import { handlerPrefix, multiLeaderOptions } from './options.ts';
@@ -83,7 +83,7 @@ export function findSettingsMistake(
   const settings = multiLeaderSettings(options, firstLayout(nodes, regions));
   if (!settings.guardsLoops && settings.topology !== 'circular')
     return 'loop-guard: off needs topology=circular, because other topologies would multiply each change at every hop';
-  if (settings.isEager && rowOfPolicy(settings.policy).order === undefined)
+  if (settings.isEager && conflictPolicyOf(settings.policy).order === undefined)
     return 'eager: on needs a policy that picks a winner, such as conflict=priority';
   if (regions === undefined) return null;
 

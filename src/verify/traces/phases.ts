@@ -100,7 +100,7 @@ function createPhase(
   const [trapped, first, second] = before.map((position) => listErasures(position)[0]);
   if (!trapped || !first || !second) return [];
   const written: TrapSite = { trapped: before[0]!, clean: [before[1]!, before[2]!] };
-  return [{ written, pair: { trapped: trapped, clean: [first, second] }, differs }];
+  return [{ written, pair: { trapped, clean: [first, second] }, differs }];
 }
 
 /**

@@ -4,7 +4,7 @@
  * 1. Before the read, the connection asks the replica which transactions it has replayed: the `ReadMoment`.
  * 2. After the read, it passes a `ReplicaRead` to `ReadWatch.judge`.
  * 3. If the replica lacked a write of the program, the leader runs the `SuspectRead` again. `Repeated` says how the rows
- * compare.
+ *    compare.
  *
  * Reads at the leader (`LeaderRead`) are reported too, because one may be the program's retry of a stale read.
  */

@@ -1,5 +1,5 @@
 import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
-import { describeRow, usageError } from '../../../cluster/control/errors/errors.ts';
+import { describeErrorCode, usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
@@ -29,7 +29,7 @@ export const errorsCommand = defineCommand({
     { run: 'replab errors 9', does: 'list the errors whose outcome is unknown' },
   ],
   run(_context, { args: { code } }) {
-    const rows = rowsFor(code).map(describeRow);
+    const rows = rowsFor(code).map(describeErrorCode);
     const inFull = code !== null && !isNumber(code);
     return Promise.resolve({
       kind: 'document',
@@ -40,7 +40,7 @@ export const errorsCommand = defineCommand({
   },
 });
 
-type Row = ReturnType<typeof describeRow>;
+type Row = ReturnType<typeof describeErrorCode>;
 
 function rowsFor(asked: string | null): readonly ErrorCode[] {
   const byExit = codes.toSorted((a, b) => errorTable[a].exit - errorTable[b].exit);

@@ -1,5 +1,5 @@
 import type { Engine } from '../../../cluster/servers/kind.ts';
-import { readRowValue } from '../../../cluster/servers/setting-table.ts';
+import { readSettingValue } from '../../../cluster/servers/setting-table.ts';
 import type { Style } from '../../../lib/style.ts';
 
 /** A setting of the server that replab changes, with its value under the default options. */
@@ -20,7 +20,7 @@ export async function listChangedSettings(engine: Engine): Promise<readonly Chan
   return (table?.groups ?? []).flatMap(({ when, rows }) =>
     rows.map((row) => ({
       name: row.name,
-      value: readRowValue(row, defaults),
+      value: readSettingValue(row, defaults),
       why: row.why,
       when,
       owned: row.owned !== undefined,

@@ -155,7 +155,7 @@ async function moveHome(context: Context, cluster: ClusterConnection, move: Move
   };
 }
 
-/** M10: waits until the old homes have stopped taking the writes, and the new one has all that they had by then. */
+/** Waits until the old homes have stopped taking the writes, and the new one has all that they had by then. */
 async function awaitDrain(
   context: Context,
   cluster: ClusterConnection,

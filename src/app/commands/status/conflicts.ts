@@ -8,7 +8,7 @@ import { withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { wordOf } from '../../../cluster/control/errors/error-definition.ts';
 import { count } from '../../../lib/text.ts';
 import { type Snapshot, listNotes, listProbeErrors } from '../../../model/snapshot.ts';
-import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';
+import { maxConflictRecords } from '../../../replication/multi-leader/data/conflicts.ts';
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { nodeList } from '../../../replication/node-id.ts';
@@ -43,7 +43,7 @@ export const conflictsCommand = defineCommand({
     "A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. A write is `lost` if the result lacks its value, so a losing write with the winner's value is `kept`. A conflict is `diverged` if the handler returned different results on different nodes. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read, and is rejected if there are increments that the user has not read. Under `lww-wall`, the list also has writes that lost to an earlier one. WRITTEN AT is the wall clock of the leader. Where a hybrid clock was ahead of it, TIMESTAMP has the deciding timestamps.",
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
     'The handler runs on each leader in a separate process, with no access to files, clock or random numbers, for at most 200 ms. These limits guard against mistakes; run only files that you trust. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then retries the failed keys.',
-    `Each region retains its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are truncated. \`replab help multi-leader\` has examples.`,
+    `Each region retains its last ${maxConflictRecords} conflicts, and those whose versions still exist. Long values are truncated. \`replab help multi-leader\` has examples.`,
     'CouchDB keeps revisions, but no writer, no time and no list of past conflicts. There, the command shows the keys that have several values on a node, in key order. Other real engines keep no versions. There, the command shows the transactions at which nodes have halted, and the counters of the engine if it has any.',
   ],
   args: {

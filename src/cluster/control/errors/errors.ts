@@ -126,7 +126,7 @@ export function describeBriefly(error: ReplabError): ErrorDescription {
   return { ...full, why: needsHelp && hasArguments ? full.why : '', fix: needsHelp ? full.fix : '' };
 }
 
-/** `describeRow` leaves these facts out, and so gets the general form of each text. */
+/** `describeErrorCode` leaves these facts out, and so gets the general form of each text. */
 const optionalFacts: readonly (string | symbol)[] = [
   'message',
   'detail',
@@ -150,7 +150,7 @@ const optionalFacts: readonly (string | symbol)[] = [
 ] satisfies (keyof AllFacts)[];
 
 /** Describes an error's definition, for `replab errors`. Words in capitals (`NODE`) stand for the facts. */
-export function describeRow(code: ErrorCode) {
+export function describeErrorCode(code: ErrorCode) {
   const given = new Proxy(
     {},
     { get: (_, name) => (optionalFacts.includes(name) ? undefined : inCapitals(name)) },

@@ -7,12 +7,12 @@ import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './server.ts';
 import { logicalSystem, namePgBranch } from '../wal-point.ts';
 import { resolveSettings } from '../../../cluster/servers/setting-table.ts';
-import { pgCommonRows, pgLeaderRows, pgLogicalRows } from '../setting-table.ts';
+import { pgCommonSettings, pgLeaderSettings, pgLogicalSettings } from '../setting-table.ts';
 
 /** The roles never change. Drivers read `replab.role`, because a subscriber is a primary too. */
 function planPublication(node: ServerNode): LogicalPlan {
   const { id, source } = node;
-  const settings = resolveSettings([...pgCommonRows, ...pgLeaderRows, ...pgLogicalRows], node);
+  const settings = resolveSettings([...pgCommonSettings, ...pgLeaderSettings, ...pgLogicalSettings], node);
   if (source === null) {
     const readers = node.readSetting().members.filter((member) => member !== id);
     return { sources: [], readers, isMesh: false, settings: { ...settings, 'replab.role': 'publisher' } };

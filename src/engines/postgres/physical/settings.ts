@@ -6,7 +6,7 @@ import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { buildPgConninfo, type PgSettings } from '../config.ts';
 import { locatePgFiles, writePgFile } from '../data-dir.ts';
 import { resolveSettings } from '../../../cluster/servers/setting-table.ts';
-import { pgCommonRows, pgLeaderRows, pgPhysicalRows } from '../setting-table.ts';
+import { pgCommonSettings, pgLeaderSettings, pgPhysicalSettings } from '../setting-table.ts';
 
 /** The part of a node's role that must outlast its process. */
 export interface StandbyPlan {
@@ -29,7 +29,7 @@ export function writeStandbyPlan(dir: string, plan: StandbyPlan): void {
 export function listPhysicalSettings(node: ServerNode, source: NodeId | null): PgSettings {
   const { peers } = node.readSetting();
   return {
-    ...resolveSettings([...pgCommonRows, ...pgLeaderRows, ...pgPhysicalRows], node),
+    ...resolveSettings([...pgCommonSettings, ...pgLeaderSettings, ...pgPhysicalSettings], node),
     primary_conninfo: source !== null && source in peers ? buildPgConninfo(node, source, node.id) : '',
   };
 }

@@ -1,5 +1,5 @@
 import { count } from '../../../lib/text.ts';
-import { chosen, firstMissing, type ConditionRow, unmet } from '../../../cluster/client/condition.ts';
+import { chosen, firstMissing, type ConditionDefinition, unmet } from '../../../cluster/client/condition.ts';
 import { readPlacement, readReplicaReport } from './view.ts';
 
 export const leaderlessConditions = {
@@ -35,4 +35,4 @@ export const leaderlessConditions = {
       );
     },
   },
-} as const satisfies Record<string, ConditionRow>;
+} as const satisfies Record<string, ConditionDefinition>;

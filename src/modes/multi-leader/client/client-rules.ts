@@ -1,5 +1,5 @@
 import { firstLayout } from '../../../replication/layout.ts';
-import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../../replication/multi-leader/data/policies.ts';
 import { findHome } from '../../../replication/multi-leader/homes.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
@@ -29,7 +29,7 @@ export const multiLeaderClient: ClientRules = {
   whyNotKept: () =>
     'a node does not know what a session has seen at other nodes, so let the session stay with one leader (--region, or --at)',
   isOverruled: ({ options }, op, answered) =>
-    rowOfPolicy(policyIn(options)).ignoresCauses === true &&
+    conflictPolicyOf(policyIn(options)).ignoresCauses === true &&
     (op.kind === 'put' ? siblingsIn(answered) !== null : leavesValues(op, answered)),
   leavesValues,
   readTimestamps: async (...asked) => (await import('./read-timestamps.ts')).readRegionTimestamps(...asked),

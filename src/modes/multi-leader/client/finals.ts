@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
 import { isDivergenceRemembered } from '../../../replication/status/observer.ts';
 import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
@@ -15,7 +15,7 @@ export function planRegionFinals(snapshot: Snapshot): FinalPlan {
   const settings = readRegionSettings(snapshot);
   const isSettled = nodes.every((node) => node.behind === 0 && !hasTrouble(node, 'salvaging'));
   const mayLag = divergence.state === 'behind' || isDivergenceRemembered(health.shards[0]!);
-  if (!isSettled || (mayLag && rowOfPolicy(settings.policy).usesHandler === true))
+  if (!isSettled || (mayLag && conflictPolicyOf(settings.policy).usesHandler === true))
     return { readings: [], doubt: health.shards[0]!.difference };
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
     const rows = await readClusterRows(snapshot, prefix);

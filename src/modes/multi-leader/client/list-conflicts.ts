@@ -8,9 +8,9 @@ import {
   recordConflict,
   shorten,
   type ConflictRecord,
-  keptConflicts,
+  maxConflictRecords,
 } from '../../../replication/multi-leader/data/conflicts.ts';
-import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import {
   hasVersion,
   parseStoredKey,
@@ -50,7 +50,7 @@ export async function readRegionConflicts(
     ...(snapshot.nodes.some(({ behind }) => (behind ?? 0) > 0)
       ? ['some changes have not reached all nodes, so more conflicts may appear']
       : []),
-    ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
+    ...(read.some(({ totals }) => totals.conflicts > maxConflictRecords)
       ? ['there were more, which the regions no longer remember']
       : []),
     ...(read.some(({ totals }) => totals.hasMerged)
@@ -135,7 +135,7 @@ function describeConflict(
   const { losers, resolution } = record;
   // A record of an older release lacks `equals`, but `recordLive` adds one while the key has its versions.
   const equals = same.flatMap((one) => one.record.equals ?? []);
-  const { usesHandler, timeOf, ignoresCauses } = rowOfPolicy(settings.policy);
+  const { usesHandler, timeOf, ignoresCauses } = conflictPolicyOf(settings.policy);
   // A write survives a concurrent deletion whatever their times are, unless the policy ignores causes.
   const isOrdered = versions.every(
     ({ type, value }) => type === undefined && (value !== null || ignoresCauses === true),

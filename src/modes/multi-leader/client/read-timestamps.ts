@@ -1,6 +1,6 @@
 import type { StampedValue } from '../../../cluster/client/client-rules.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../../replication/multi-leader/data/policies.ts';
 import { viewKey } from '../../../replication/multi-leader/data/views.ts';
 import { readClusterRows } from './read-rows.ts';
 import { readRegionSettings } from './view.ts';
@@ -12,7 +12,7 @@ export async function readRegionTimestamps(
   key: string,
 ): Promise<readonly StampedValue[]> {
   const settings = readRegionSettings(snapshot);
-  const { timeOf } = rowOfPolicy(settings.policy);
+  const { timeOf } = conflictPolicyOf(settings.policy);
   if (timeOf === undefined || !snapshot.faults.some(({ kind }) => kind === 'skew')) return [];
   const { read } = await readClusterRows({ ...snapshot, nodes }, key);
   return read.flatMap(({ node, keys }) => {

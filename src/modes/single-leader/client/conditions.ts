@@ -10,7 +10,7 @@ import {
   firstMissing,
   inEveryShard,
   type Condition,
-  type ConditionRow,
+  type ConditionDefinition,
   type UnmetReason,
   unmet,
   type Unmet,
@@ -54,7 +54,7 @@ export const leaderConditions = {
       ),
     describe: () => 'no transaction is open',
   },
-} as const satisfies Record<string, ConditionRow>;
+} as const satisfies Record<string, ConditionDefinition>;
 
 /**
  * The mark is the leader's last position when the wait began (or when that leader was first seen), so that the wait can

@@ -5,7 +5,7 @@ import { type SinkStore, type StoreOpening } from './store.ts';
 import { withoutPassword } from '../../../lib/url-password.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 
-interface StoreRow {
+interface StoreDefinition {
   readonly form: string;
   readonly pattern: RegExp;
   readonly summary: string;
@@ -13,7 +13,7 @@ interface StoreRow {
 }
 
 /** The kinds of stores. Help and errors list them from here. */
-export const sinkStores: readonly StoreRow[] = [
+export const sinkStores: readonly StoreDefinition[] = [
   {
     form: './FOLDER',
     pattern: /^\.{0,2}\//,

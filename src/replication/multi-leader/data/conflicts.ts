@@ -8,7 +8,7 @@
  */
 import { covers, formatDot, sameDot } from '../../causality/version-vector.ts';
 import { compareStamps, contextOfChange, isCollectionType, type Change, type KeyVersion } from './change.ts';
-import { rowOfPolicy, type ConflictRules } from './policies.ts';
+import { conflictPolicyOf, type ConflictRules } from './policies.ts';
 import { hasVersion, isNewTo, type StoredKey, type KeyAtReplica } from './stored-key.ts';
 import { collectionTypes } from './types.ts';
 import { collectionsOf, viewKey } from './views.ts';
@@ -30,7 +30,7 @@ export interface ConflictRecord {
 }
 
 /** Each region keeps the records of its newest conflicts. */
-export const keptConflicts = 1000;
+export const maxConflictRecords = 1000;
 const maxValueChars = 500;
 
 /** Concurrent edits of one type merge without loss, except those of one field in a type such as a map. */
@@ -115,7 +115,7 @@ function describeResolution(
   stored: StoredKey,
   { policy }: ConflictRules,
 ): string {
-  const { summary, showsAll } = rowOfPolicy(policy);
+  const { summary, showsAll } = conflictPolicyOf(policy);
   const collection = collectionsOf(stored).at(-1);
   const puts = versions.filter(({ type }) => type === undefined);
 

@@ -70,13 +70,13 @@ export const conflictPolicies = {
 
 export type PolicyName = keyof typeof conflictPolicies;
 
-export function rowOfPolicy(name: PolicyName): ConflictPolicy {
+export function conflictPolicyOf(name: PolicyName): ConflictPolicy {
   return conflictPolicies[name];
 }
 
 /** The last version in the policy's `order`, which the policy must have. */
 export function pickWinner(versions: readonly KeyVersion[], rules: ConflictRules): KeyVersion {
-  const order = rowOfPolicy(rules.policy).order!;
+  const order = conflictPolicyOf(rules.policy).order!;
   return versions.reduce((best, version) =>
     (order(version, best, rules) || compareDots(version, best)) > 0 ? version : best,
   );

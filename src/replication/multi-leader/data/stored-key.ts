@@ -18,7 +18,7 @@ import {
   type VersionVector,
 } from '../../causality/version-vector.ts';
 import { compareStamps, contextOfChange, type Change, type KeyPart, type KeyVersion } from './change.ts';
-import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
+import { pickWinner, conflictPolicyOf, type ConflictRules } from './policies.ts';
 import { joinResets, type CounterReset } from './resets.ts';
 import type { HandlerAnswer } from './tools.ts';
 
@@ -94,7 +94,7 @@ function findNextEarly({ early }: StoredKey, change: Change, have: VersionVector
 }
 
 function findNextWinner({ winner }: StoredKey, change: Change, rules: ConflictRules): KeyVersion | undefined {
-  const { ignoresCauses = false } = rowOfPolicy(rules.policy);
+  const { ignoresCauses = false } = conflictPolicyOf(rules.policy);
   if (change.version.type === 'counter' || (!rules.isEager && !ignoresCauses)) return winner;
 
   // For the key's plain value, an edit of a collection counts as a deletion.

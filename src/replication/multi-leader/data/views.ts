@@ -5,7 +5,7 @@
  */
 import { addInt64 } from '../../../lib/int64.ts';
 import { isCollectionType, type CollectionType, type KeyVersion, type ValueType } from './change.ts';
-import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
+import { pickWinner, conflictPolicyOf, type ConflictRules } from './policies.ts';
 import { findResetSum } from './resets.ts';
 import type { StoredKey } from './stored-key.ts';
 import { collectionTypes } from './types.ts';
@@ -45,7 +45,7 @@ export function viewKey(stored: StoredKey, rules: ConflictRules): KeyView {
     addIncrements(viewPuts(stored, rules), stored),
     ...collectionsOf(stored).map((type) => viewCollection(stored, type)),
   ];
-  if (!rowOfPolicy(rules.policy).showsAll) return views.at(-1)!;
+  if (!conflictPolicyOf(rules.policy).showsAll) return views.at(-1)!;
   return { values: views.flatMap(({ values }) => values), sources: views.flatMap(({ sources }) => sources) };
 }
 
@@ -60,7 +60,7 @@ function viewPuts(stored: StoredKey, rules: ConflictRules): KeyView {
   const values = sources.flatMap(({ value }) => value ?? []);
   if (values.length < 2) return { values, sources };
 
-  const { order, combine, usesHandler } = rowOfPolicy(rules.policy);
+  const { order, combine, usesHandler } = conflictPolicyOf(rules.policy);
   if (order !== undefined) {
     const winner = pickWinner(sources, rules);
     return { values: [winner.value!], sources: [winner] };

@@ -14,7 +14,7 @@ import type { NodeId } from '../../node-id.ts';
 import { listDivergedFindings, type ComparedData } from '../../status/comparisons.ts';
 import type { ReportedFinding } from '../../status/observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
-import { rowOfPolicy } from '../data/policies.ts';
+import { conflictPolicyOf } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
 import {
   findBeyondLog,
@@ -58,7 +58,7 @@ export function listRegionFindings(round: RegionRound, data: ComparedData): read
 
   // Unresolved conflicts are a problem only if the policy has a handler: the user's function that should merge them.
   const open = countOpen(round);
-  if (open > 0 && rowOfPolicy(settings.policy).usesHandler === true)
+  if (open > 0 && conflictPolicyOf(settings.policy).usesHandler === true)
     found.push(
       caution(null, `the handler has not resolved ${count(open, 'key')}`, encodeAdvice('conflicts')),
     );

@@ -28,7 +28,7 @@ import { describeConflictLosses } from '../../status/conflict-losses.ts';
 import type { DiskId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
-import { rowOfPolicy, type PolicyName } from '../data/policies.ts';
+import { conflictPolicyOf, type PolicyName } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
 import { LaggingNodes } from '../lagging-nodes.ts';
 import { SoleCopies } from '../sole-copies.ts';
@@ -224,12 +224,12 @@ function describeLostChanges(lost: number | null): readonly HealthNote[] {
 /** With a handler, keys that have several values are a finding instead. */
 function describeOpenConflicts(round: RegionRound): readonly HealthNote[] {
   const open = countOpen(round);
-  if (open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true) return [];
+  if (open === 0 || conflictPolicyOf(round.settings.policy).usesHandler === true) return [];
   return [{ text: `${count(open, 'key')} with several values: \`replab conflicts\` lists them` }];
 }
 
 function findHandling(policy: PolicyName): ConflictReport['handling'] {
-  const { order, showsAll } = rowOfPolicy(policy);
+  const { order, showsAll } = conflictPolicyOf(policy);
   if (order !== undefined) return 'discard';
   return showsAll === true ? 'keep' : 'merge';
 }

@@ -21,8 +21,8 @@ import {
   type VersionVector,
 } from '../../causality/version-vector.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
-import { findRivals, keptConflicts, recordConflict, findMergeRivals } from '../data/conflicts.ts';
-import { rowOfPolicy } from '../data/policies.ts';
+import { findRivals, maxConflictRecords, recordConflict, findMergeRivals } from '../data/conflicts.ts';
+import { conflictPolicyOf } from '../data/policies.ts';
 import { readTotals, rowNames, scanRows, type RegionTotals } from '../data/rows.ts';
 import {
   applyToKey,
@@ -244,9 +244,12 @@ export class Ledger {
 
   #noteConflict(key: string, versions: readonly KeyVersion[], stored: StoredKey): void {
     const record = recordConflict(key, versions, stored, this.#core.settings);
-    this.#entry.set(`${rowNames.conflict}${this.#totals.conflicts % keptConflicts}`, JSON.stringify(record));
+    this.#entry.set(
+      `${rowNames.conflict}${this.#totals.conflicts % maxConflictRecords}`,
+      JSON.stringify(record),
+    );
     this.#totals.conflicts += 1;
-    const { timeOf } = rowOfPolicy(this.#core.settings.policy);
+    const { timeOf } = conflictPolicyOf(this.#core.settings.policy);
     this.#core.rateLimited.trace('conflict', {
       key: cutEventKey(key),
       versions: record.versions.map(formatDot).join(' '),

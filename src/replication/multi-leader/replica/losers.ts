@@ -7,7 +7,7 @@
  */
 import { formatDot } from '../../causality/version-vector.ts';
 import type { State } from '../../store/store.ts';
-import { keptConflicts, type ConflictRecord } from '../data/conflicts.ts';
+import { maxConflictRecords, type ConflictRecord } from '../data/conflicts.ts';
 import { readRow, rowNames } from '../data/rows.ts';
 import type { ConflictLosers } from '../status.ts';
 
@@ -20,16 +20,16 @@ export class RecentLosers {
   /** `records`: the number of conflicts that the region has found. A rewind of the log can lower it. */
   list(state: State, records: number): ConflictLosers {
     if (records === this.#recordsRead) return this.#losers;
-    for (let i = Math.max(this.#recordsRead, records - keptConflicts); i < records; i += 1) {
+    for (let i = Math.max(this.#recordsRead, records - maxConflictRecords); i < records; i += 1) {
       // A follower that has copied only a part of a snapshot may lack the row.
-      const row = readRow(state, `${rowNames.conflict}${i % keptConflicts}`);
+      const row = readRow(state, `${rowNames.conflict}${i % maxConflictRecords}`);
       if (row !== null) this.#note(JSON.parse(row) as ConflictRecord);
     }
     this.#recordsRead = records;
 
     // Each probe carries the list, so it has only the newest writes. The observer remembers the others.
     const writes = [...this.#isLost.keys()];
-    for (const write of writes.splice(0, writes.length - 2 * keptConflicts)) this.#isLost.delete(write);
+    for (const write of writes.splice(0, writes.length - 2 * maxConflictRecords)) this.#isLost.delete(write);
     this.#losers = {
       lost: writes.filter((write) => this.#isLost.get(write)),
       revived: writes.filter((write) => !this.#isLost.get(write)),

@@ -9,7 +9,7 @@ import { zeroPosition } from '../../log/position.ts';
 import { answerRead } from '../../store/read-answer.ts';
 import { readsState, type Outcome, type ReadOp, type Result } from '../../requests/request.ts';
 import { positionOfDot } from '../../causality/version-vector.ts';
-import { rowOfPolicy } from '../data/policies.ts';
+import { conflictPolicyOf } from '../data/policies.ts';
 import { readStoredKey, readTotals, rowNames, scanRows } from '../data/rows.ts';
 import { contextOfKey, parseStoredKey, type StoredKey } from '../data/stored-key.ts';
 import { showKey } from '../data/views.ts';
@@ -64,7 +64,7 @@ export function showWithContext(
 ): { readonly result: Result; readonly context?: string } {
   const values = showKey(stored, settings);
   const result = { kind: 'siblings', values } as const;
-  if (rowOfPolicy(settings.policy).showsAll !== true)
+  if (conflictPolicyOf(settings.policy).showsAll !== true)
     return { result: values.length > 1 ? result : { kind: 'value', value: values[0] ?? null } };
 
   const seenVersions = contextOfKey({ stored, have: (ledger ?? readTotals(store.state)).have });

@@ -3,10 +3,10 @@
  * messages and replies. Each region has one leader, and copies its log by single-leader replication (`core.inRegion`). The
  * leaders send each other their writes, as *changes* (../README.md has the rules). A `put` at the leader of region A:
  *
- * 1. `request`: the gate gives it to the *ledger*, which makes all writes of a leader and buffers them for one log entry. 2.
- * `finishTurn`: the ledger saves that entry. The node commits it to disk, and the client gets its reply. 3. `appended`: the
- * exchange sends the change to the leader of B, if B's `have` (a version vector) lacks it. 4. `message`, at B's leader: its
- * exchange applies the change through its own ledger, and B's followers copy that entry.
+ * 1. `request`: the gate gives it to the *ledger*, which makes all writes of a leader and buffers them for one log entry.
+ * 2. `finishTurn`: the ledger saves that entry. The node commits it to disk, and the client gets its reply.
+ * 3. `appended`: the exchange sends the change to the leader of B, if B's `have` (a version vector) lacks it.
+ * 4. `message`, at B's leader: its exchange applies the change through its own ledger, and B's followers copy that entry.
  */
 import type { Configuration } from '../../layout.ts';
 import { compareNodes } from '../../node-id.ts';

@@ -30,7 +30,7 @@ import {
   type VersionVector,
 } from '../../causality/version-vector.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
-import { pickWinner, rowOfPolicy } from '../data/policies.ts';
+import { pickWinner, conflictPolicyOf } from '../data/policies.ts';
 import { listResets } from '../data/resets.ts';
 import { applyToKey, contextOfKey, serializeVersions, type StoredKey } from '../data/stored-key.ts';
 import { showKey } from '../data/views.ts';
@@ -91,7 +91,7 @@ export class LocalWrite {
     const hasContext = contextText !== undefined;
     const saysWhatItRead =
       op.kind === 'put' ? hasContext || client !== undefined : op.kind === 'del' && hasContext;
-    const usesClientContext = rowOfPolicy(settings.policy).showsAll === true && saysWhatItRead;
+    const usesClientContext = conflictPolicyOf(settings.policy).showsAll === true && saysWhatItRead;
     if (!usesClientContext) return { key, stored, context: leaderContext };
 
     // The client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
@@ -113,7 +113,7 @@ export class LocalWrite {
   #losesToEdits(stored: StoredKey, { kind }: WriteOp): boolean {
     const { settings } = this.#core;
     const { winner, versions } = stored;
-    if (winner === undefined || rowOfPolicy(settings.policy).ignoresCauses !== true) return false;
+    if (winner === undefined || conflictPolicyOf(settings.policy).ignoresCauses !== true) return false;
     if (kind === 'del' && showKey(stored, settings).length === 0) return false;
     return (
       [winner, ...versions].some(({ type }) => type !== undefined) &&
@@ -150,7 +150,7 @@ export class LocalWrite {
       copies: 1,
       result: planned.result,
     } as const;
-    if (op.kind === 'edit' || rowOfPolicy(this.#core.settings.policy).showsAll === true) {
+    if (op.kind === 'edit' || conflictPolicyOf(this.#core.settings.policy).showsAll === true) {
       const shown = showWithContext(this.#core, this.#ledger, key, after);
       // An increment needs a key with one value, so its sum shows all that the context covers.
       return { ...reply, ...shown, ...(op.kind === 'incr' && { result: planned.result }) };

@@ -37,7 +37,7 @@ export class Leader {
   /** Notices that the synchronous followers are lost. */
   readonly sync: SyncWatch;
   /** Tells whether a majority still follows this leader, and whether it holds its lease. */
-  readonly backing: QuorumWatch;
+  readonly quorum: QuorumWatch;
   readonly subscriptions: Subscriptions;
   readonly #core: Core;
   readonly #peers: Peers;
@@ -54,9 +54,9 @@ export class Leader {
     this.epoch = epoch;
     this.sync = new SyncWatch(core);
     this.#peers = new Peers(core);
-    this.backing = new QuorumWatch(core, this.#peers);
-    this.subscriptions = new Subscriptions(core, this.#peers, this.backing);
-    this.#answers = new Answers(core, this.#peers, this.backing);
+    this.quorum = new QuorumWatch(core, this.#peers);
+    this.subscriptions = new Subscriptions(core, this.#peers, this.quorum);
+    this.#answers = new Answers(core, this.#peers, this.quorum);
     this.#reconfiguration = reconfiguration;
   }
 
@@ -82,8 +82,8 @@ export class Leader {
 
     // A follower that lacks this entry still uses the shorter timeout, so the lease must too.
     if (former.electionTimeoutMs < settings.electionTimeoutMs)
-      this.backing.noteReplacedTimeout(former.electionTimeoutMs, at.index);
-    if (beginsQuorum) this.backing.awaitEntry(at.index);
+      this.quorum.noteReplacedTimeout(former.electionTimeoutMs, at.index);
+    if (beginsQuorum) this.quorum.awaitEntry(at.index);
     this.sync.restart();
     this.#armDeadline();
     return at;
@@ -97,11 +97,11 @@ export class Leader {
 
   /** Makes the next change of membership, one node at a time. Under quorum failover, a majority must have the one before. */
   changeMembers(): void {
-    const next = this.backing.isEstablished ? findMemberChange(this.#core, this.#peers.all()) : null;
+    const next = this.quorum.isEstablished ? findMemberChange(this.#core, this.#peers.all()) : null;
     if (next === null || this.#core.store.local.isFull()) return;
     const at = this.#core.appendConfig(this.#core.settings, next.membership);
     this.#peers.matchMembers();
-    this.backing.awaitEntry(at.index);
+    this.quorum.awaitEntry(at.index);
     this.#core.trace('members', { change: next.change, node: next.node, at: formatPosition(at) });
   }
 
@@ -156,7 +156,7 @@ export class Leader {
    * would prevent all elections.
    */
   get mustResign(): boolean {
-    return this.#core.settings.failover === 'quorum' && this.backing.isLost;
+    return this.#core.settings.failover === 'quorum' && this.quorum.isLost;
   }
 
   get takeover(): Takeover | null {
@@ -180,11 +180,11 @@ export class Leader {
    * only durable entries, and only as many as flow control allows. `fresh` are those that have just become durable.
    */
   #advance(fresh: readonly Entry[]): void {
-    this.backing.update();
+    this.quorum.update();
     const covered = this.#coveredNow();
 
     // Without its lease, the leader may have been replaced, so it acknowledges nothing. Null: the settings use no lease.
-    if (this.backing.hasLease !== false) {
+    if (this.quorum.hasLease !== false) {
       const answerable = this.sync.degraded ? this.#core.durable : covered;
       this.#core.cover(covered, answerable);
       this.#answers.release(answerable.index);
@@ -213,7 +213,7 @@ export class Leader {
     // Under quorum failover, a leader is established once a majority has the start of its epoch and the newest change of
     // members. Until then a node with another history can win an election, so only `sync none` covers anything. This makes
     // `sync 1` as safe as `sync majority` with three or four nodes.
-    const mayCover = this.backing.isEstablished || settings.sync.kind === 'none';
+    const mayCover = this.quorum.isEstablished || settings.sync.kind === 'none';
     const index = mayCover ? coveredIndex(settings, facts) : 0;
     return { epoch: epochAt(epochs, index), index };
   }
@@ -223,7 +223,7 @@ export class Leader {
    * is in flight at a time, and all reads that arrive meanwhile share the next one.
    */
   #sendBarrier(): void {
-    if (!this.#answers.needsHeartbeat || this.backing.confirmedSeq < this.#barrierSeq) return;
+    if (!this.#answers.needsHeartbeat || this.quorum.confirmedSeq < this.#barrierSeq) return;
     this.#peers.sendHeartbeats(this.subscriptions.trimLimit);
     this.#barrierSeq = this.#peers.heartbeatSeq;
   }
@@ -234,7 +234,7 @@ export class Leader {
       peer.stream?.probe(peer.rttMs);
       this.#peers.suspectIfSilent(peer);
     }
-    this.backing.update();
+    this.quorum.update();
     this.#reconfiguration?.check(this.#peers.all());
     this.#checkSync();
     this.#core.timer('heartbeat', this.#core.now + this.#core.heartbeatMs);
@@ -250,7 +250,7 @@ export class Leader {
   /** Since when the oldest write has waited for followers. Null if none waits, or if only the lease is missing. */
   #waitingForRuleMs(): number | null {
     const lacksOnlyLease =
-      this.backing.hasLease === false && this.#coveredNow().index >= this.#core.durable.index;
+      this.quorum.hasLease === false && this.#coveredNow().index >= this.#core.durable.index;
     return lacksOnlyLease ? null : this.#answers.oldestWriteMs;
   }
 

@@ -8,7 +8,7 @@
 import type { Entry } from '../../../replication/log/entry.ts';
 import { changesIn, contextOfChange, type Change } from '../../../replication/multi-leader/data/change.ts';
 import type { ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
-import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../../replication/multi-leader/data/policies.ts';
 import {
   haveAround,
   readAfter,
@@ -107,7 +107,7 @@ export class EntryRules {
   #checkChange(change: Change, entry: Entry, before: VersionVector, isListed: boolean): void {
     const { key, version } = change;
     const { isCausal } = this.#settings;
-    const policy = rowOfPolicy(this.#settings.policy);
+    const policy = conflictPolicyOf(this.#settings.policy);
     const facts = () => ({
       at: formatPosition(entry.at),
       key,

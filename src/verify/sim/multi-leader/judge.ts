@@ -7,7 +7,7 @@
  */
 import { nodeOfActor } from '../../../replication/causality/actor.ts';
 import { parseContext } from '../../../replication/causality/context.ts';
-import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../../replication/multi-leader/data/policies.ts';
 import { readStoredKey } from '../../../replication/multi-leader/data/rows.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
 import type { ChangeBatch } from '../../../replication/multi-leader/message.ts';
@@ -154,10 +154,10 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
     const { settings, hasReplacedLeader } = this.#operator;
     if (hasReplacedLeader || this.#hasLostWrites) return;
     // A policy that ignores causes also lists writes that lose against an earlier one.
-    if (rowOfPolicy(settings.policy).ignoresCauses === true) return;
+    if (conflictPolicyOf(settings.policy).ignoresCauses === true) return;
     must(!settings.detectsAtWrite, 'detection at write time leaves no conflict', fields);
     must(
-      !settings.usesHomes || rowOfPolicy(settings.policy).showsAll === true,
+      !settings.usesHomes || conflictPolicyOf(settings.policy).showsAll === true,
       'a key with a home has no conflict',
       fields,
     );

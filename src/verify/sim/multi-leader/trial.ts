@@ -1,4 +1,4 @@
-import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../../replication/multi-leader/data/policies.ts';
 import type { ConflictHandler, ConflictTools } from '../../../replication/multi-leader/data/tools.ts';
 import { yjsText } from '../../../replication/multi-leader/data/yjs-text.ts';
 import { isForLeader } from '../../../replication/multi-leader/message.ts';
@@ -47,7 +47,7 @@ export const multiLeaderTrial: Trial<MultiLeaderStatus> = {
     create(boot) {
       const tools: ConflictTools = {
         text: yjsText,
-        handler: rowOfPolicy(policyIn(boot.options)).usesHandler === true ? pickLongest : null,
+        handler: conflictPolicyOf(policyIn(boot.options)).usesHandler === true ? pickLongest : null,
       };
       return runnableModes['multi-leader'].create({ ...boot, tools });
     },

@@ -6,7 +6,7 @@
  * 2. The read runs, and its rows are copied.
  * 3. `#describe` gives the check what the leader needs to repeat it: the very bytes of the statement and its parameters.
  * 4. The end of the result, or the error, waits for the verdict. Otherwise the client's next write could change the
- * leader's rows.
+ *    leader's rows.
  */
 import type { Commit } from '../../../model/commit.ts';
 import { namesTableOf } from '../../reads/naming.ts';

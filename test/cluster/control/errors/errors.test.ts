@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { errorTable, type ErrorCode } from '../../../../src/cluster/control/errors/error-table.ts';
 import {
   describeError,
-  describeRow,
+  describeErrorCode,
   errorFromWire,
   errorOfOutcome,
   exitCodeOf,
@@ -45,7 +45,7 @@ describe('the error table', () => {
   test.for(rows)(
     '%s, as `errors` shows it, has no sentence or command that is only a placeholder',
     ([code]) => {
-      const { what, why, fix } = describeRow(code as ErrorCode);
+      const { what, why, fix } = describeErrorCode(code as ErrorCode);
       for (const text of [what, why, fix]) expect(text).not.toMatch(/(?:^|[.!?] |`)[A-Z-]+(?:[.!?`]|$)/);
     },
   );

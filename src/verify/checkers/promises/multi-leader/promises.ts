@@ -5,7 +5,7 @@
  * writes never compete.
  */
 import { diskLossBy } from '../../../../replication/events/disk-loss.ts';
-import { rowOfPolicy } from '../../../../replication/multi-leader/data/policies.ts';
+import { conflictPolicyOf } from '../../../../replication/multi-leader/data/policies.ts';
 import type { RegionTrouble } from '../../../../replication/multi-leader/observer/observer.ts';
 import { policyIn } from '../../../../replication/multi-leader/settings.ts';
 import type { ClaimName } from '../../checkers.ts';
@@ -37,7 +37,7 @@ interface Risks {
 function findRisks({ setup, model, happened, sessionsStayed }: RecordedLoad): Risks {
   const { options, troubles } = setup;
   const policy = policyIn(options);
-  const { order, followsCauses, showsAll } = rowOfPolicy(policy);
+  const { order, followsCauses, showsAll } = conflictPolicyOf(policy);
   const has = (...names: EventName[]): boolean => happened.some(({ name }) => isOneOf(name, ...names));
 
   // Each element of a set is a key that is written once, and counters merge.

@@ -86,13 +86,13 @@ export const electionBugs: readonly Planted[] = [
   },
   {
     bug: 'a leader that hears no follower goes on sending heartbeats',
-    edits: [[leader, 'this.backing.isLost', 'false']],
+    edits: [[leader, 'this.quorum.isLost', 'false']],
     caughtBy: ['a majority replaces a leader that is cut off in one direction'],
     options: deafLeader,
   },
   {
     bug: 'copies of an older epoch count before a majority has the new epoch',
-    edits: [[leader, "this.backing.isEstablished || settings.sync.kind === 'none'", 'true']],
+    edits: [[leader, "this.quorum.isEstablished || settings.sync.kind === 'none'", 'true']],
     caughtBy: ['ok is sent only when the acknowledgement rule holds'],
     options: {
       ...electing({ lease: 'off' }, 'kill', 'isolate'),

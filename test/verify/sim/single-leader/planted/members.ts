@@ -34,7 +34,7 @@ export const memberBugs: readonly Planted[] = [
   },
   {
     bug: 'a leader changes members again before a majority has the last change',
-    edits: [[leader, 'this.backing.isEstablished ? findMemberChange', 'true ? findMemberChange']],
+    edits: [[leader, 'this.quorum.isEstablished ? findMemberChange', 'true ? findMemberChange']],
     caughtBy: ['members change only when a majority has the epoch and the change before'],
     options: electing({}, 'add-node', 'remove-node', 'isolate'),
   },
