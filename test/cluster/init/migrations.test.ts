@@ -22,7 +22,7 @@ function list(files: Files, inner = '', rule: FolderRule = 'full') {
   const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
   return {
     order: order.replaceAll(`${root}/`, ''),
-    said: [...downWarnings!, ...messages].join('\n'),
+    said: [...downWarnings!, ...messages].map(({ level, text }) => `${level}: ${text}`).join('\n'),
     root,
     files: sessions.flat(),
     report,
@@ -289,7 +289,9 @@ test('the warning for a skipped file has all paths, and ends when the user follo
   const [db, seed, last] = [`${root}/db`, `${root}/db/my seed.sql`, `${root}/z.sql`];
   symlinkSync('.', join(db, 'loop'));
   const say = (paths: string[], pathsGivenIn?: string) =>
-    listInitFiles(db, 'full', { paths, pathsGivenIn, sql: {} }).messages.join('\n');
+    listInitFiles(db, 'full', { paths, pathsGivenIn, sql: {} })
+      .messages.map(({ text }) => text)
+      .join('\n');
   expect(say([db, last])).toContain(`\`--init ${db} --init '${seed}' --init ${last}\``);
   expect(say([db], `${root}/replab.yaml`)).toContain('`init: ["db", "db/my seed.sql"]`');
   expect(say([db, seed])).not.toContain('warning');
