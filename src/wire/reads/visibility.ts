@@ -1,6 +1,6 @@
 /**
- * Tells whether a server had a given transaction. PostgreSQL describes what it has by a snapshot of transaction ids: `{
- * next: 10, open: [7] }` has 6 and 8, but not 7 or 10. MySQL and MariaDB use a set of GTIDs (global transaction ids).
+ * Tells whether a server had a given transaction. PostgreSQL describes what it has by a snapshot of transaction ids:
+ * `{ next: 10, open: [7] }` has 6 and 8, but not 7 or 10. MySQL and MariaDB use a set of GTIDs (global transaction ids).
  */
 import { parseGtidSet, type GtidSet } from '../../replication/log/gtid-set.ts';
 
