@@ -1,6 +1,6 @@
 /**
- * Keeps retries from filling a slow link. A node repeats an unconfirmed message every 500 ms, but a value of 100 kB needs 5
- * s on a link of 20 kB/s, and its copies would delay all later requests. So that message is not sent again for 5 s.
+ * Keeps retries from filling a slow link. A node repeats an unconfirmed message every 500 ms, but a value of 100 kB needs
+ * 5 s on a link of 20 kB/s, and its copies would delay all later requests. So that message is not sent again for 5 s.
  */
 import type { NodeId } from '../node-id.ts';
 import type { LeaderlessMessage } from './message.ts';
