@@ -213,8 +213,7 @@ async function listDocuments(): Promise<readonly HelpDocument[]> {
       id: `help ${name}`,
       name,
       summary,
-      // The changelog mentions every feature, and explains none.
-      ...splitMarkdown(name === 'changelog' ? '' : text),
+      ...splitMarkdown(name === 'changelog' ? extractUpgradeSteps(text) : text),
     })),
     ...labNames(ownLabs()).map((name) => {
       const text = readFileSync(findLabFile(ownLabs(), name), 'utf8');
@@ -226,6 +225,12 @@ async function listDocuments(): Promise<readonly HelpDocument[]> {
       return { id: `lab run ${name}`, name, summary, headings: '', body: splitMarkdown(prose).body };
     }),
   ];
+}
+
+/** Only these sections are searched: the rest of the changelog mentions every feature, and explains none. */
+function extractUpgradeSteps(changelog: string): string {
+  const sections = changelog.split(/^(?=#{2,3} )/m);
+  return sections.filter((section) => section.startsWith('### Upgrade steps')).join('');
 }
 
 function splitMarkdown(markdown: string): Pick<HelpDocument, 'headings' | 'body'> {

@@ -79,7 +79,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['scripts', 'exit codes, JSON and assertions'],
     ['limits', 'syntax, encodings and limits of all inputs', 'spelling'],
     ['figures', 'benchmarks'],
-    ['upgrading', 'keep your clusters and scripts across releases'],
+    ['upgrading', 'keep your clusters across releases'],
     ['contributing', 'change, test and debug replab, or report a bug'],
   ],
 };

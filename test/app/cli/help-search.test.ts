@@ -15,6 +15,7 @@ test.for([
   ['other data', 'help sweeps-reference', /other data/],
   ['port in use', 'help troubleshooting', /port is in use/],
   ['redis cluster', 'help redis', /does not run Redis Cluster/],
+  ['turn-failed', 'help changelog', /node-stopping/],
   ['flaky', 'help failovers', /flaky tests/],
   ['jest', 'help testing', /Jest/],
   ['RDS', 'help drill-recipes', /imitates a failover of RDS/],
