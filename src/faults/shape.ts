@@ -118,8 +118,8 @@ export function latenessMs(shape: FlowShape, messageClass: MessageClass | null, 
 
 /**
  * Draws from `rng` what happens to `traffic`. A `hello` opens a connection. Like TCP's handshake it is never lost,
- * duplicated or reordered. In a stream that does not use our protocol, TCP sends a lost segment again after 200 ms, 400
- * ms and so on. Nothing is lost, but everything behind it waits.
+ * duplicated or reordered. In a stream that does not use our protocol, TCP sends a lost segment again after 200 ms,
+ * 400 ms and so on. Nothing is lost, but everything behind it waits.
  */
 export function drawOutcome(shape: FlowShape, traffic: Traffic, rng: Rng): FrameOutcome {
   const line = { jitter: 2 * rng.next() - 1, extraMs: 0 };

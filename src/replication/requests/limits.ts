@@ -8,8 +8,8 @@ export const maxKeyBytes = inputLimits.key.bytes;
 export const maxValueBytes = inputLimits.value.bytes;
 
 /**
- * The limit for the rows of one log entry. A write of one key always fits (its old value, new value and result are 24
- * MiB at most), so every value can be deleted. Only a DEL of many keys can be refused because of it. Messages of up to
+ * The limit for the rows of one log entry. A write of one key always fits (its old value, new value and result are
+ * 24 MiB at most), so every value can be deleted. Only a DEL of many keys can be refused because of it. Messages of up to
  * 64 MiB are reassembled.
  */
 export const maxEntryBytes = 32 * 1024 * 1024;
