@@ -7,13 +7,6 @@
  *
  *     $ replab drill --only stale-dns
  *     ✕ DNS moves late    never recovered: 1 connection stays at the old leader
- *
- * This file plans the scenarios, lets `Driller` run them, and builds the report. Its terms:
- * - A store is a database of the server; `--with` adds a second. A task is one scenario on one store.
- * - The `series` owns the temporary clusters, one for each parallel job. With `upstream`, there is no cluster: the drill
- *   breaks only the connections to a database that the user runs.
- * - A doubt is a reason why the result is inconclusive (exit code 2).
- * - The `acceptor` knows the failures that the user has recorded with `--accept`. These do not fail the drill.
  */
 import { availableParallelism } from 'node:os';
 import { whyNoPacketLoss } from '../../../cluster/os/packet-loss.ts';
@@ -56,7 +49,16 @@ const upstreamLimits =
 const writeLimit = 'replab also cannot see whether the probe writes.';
 const retryLimit = 'To find a retry that writes twice, run `--only lose-reply` with --count.';
 
-/** `host.command` is the probe, and `options.serve` the command that starts the server. */
+/**
+ * Plans the scenarios, lets `Driller` run them, and builds the report. `host.command` is the probe, and `options.serve`
+ * the command that starts the server.
+ *
+ * - A store is a database of the server; `--with` adds a second. A task is one scenario on one store.
+ * - The `series` owns the temporary clusters, one for each parallel job. With `upstream`, there is no cluster: the drill
+ *   breaks only the connections to a database that the user runs.
+ * - A doubt is a reason why the result is inconclusive (exit code 2).
+ * - The `acceptor` knows the failures that the user has recorded with `--accept`. These do not fail the drill.
+ */
 export async function runDrill(host: DrillHost, options: DrillOptions): Promise<ProgramResult> {
   const { command: probe, stores, upstream } = host;
   const hidePassword = (text: string): string => upstream?.hidePassword(text) ?? text;
