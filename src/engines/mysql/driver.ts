@@ -45,11 +45,12 @@ class MysqlDriver extends FamilyDriver {
   }
 
   /**
-   * A transaction is visible just before `gtid_executed` has it, so the running commits count too. But while one waits for a
-   * follower, it is not visible, and no other one can be in that gap.
+   * A point that covers all that the session has read. A transaction becomes visible just before it enters `gtid_executed`,
+   * so the running commits (`gtid_owned`) count too. They do not count while a commit waits for a semi-synchronous follower:
+   * that commit is still invisible, and holds back all later ones.
    */
-  protected async findReadPoint(first: string): Promise<LogPoint | null> {
-    const answers = await this.connection.ask(`${first} SELECT @@global.gtid_owned; ${selectState}`);
+  protected async findReadPoint(sqlPrefix: string): Promise<LogPoint | null> {
+    const answers = await this.connection.ask(`${sqlPrefix} SELECT @@global.gtid_owned; ${selectState}`);
     const running = String(answers.at(-2)!.rows);
     const state = answers.at(-1)!.rows[0]!;
     if (running === '') return (await this.#toState(state)).point;
@@ -59,12 +60,11 @@ class MysqlDriver extends FamilyDriver {
     return (await this.#toState(later!.rows[0]!, isCommitWaiting ? '' : running)).point;
   }
 
+  /** Compares the server's state before and after a write, to tell whether it was logged, and waited for a follower. */
   protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
-    const observe = async (
-      first: string,
-    ): Promise<ServerState & { semiSync: string; hasWarned: boolean }> => {
+    const observe = async (sql: string): Promise<ServerState & { semiSync: string; hasWarned: boolean }> => {
       const answers = await this.connection.ask(
-        [first, ...(isSemiSync ? [showSemiSync('no_tx', 'status')] : []), selectState].join(';'),
+        [sql, ...(isSemiSync ? [showSemiSync('no_tx', 'status')] : []), selectState].join(';'),
       );
       const semiSync = isSemiSync ? answers.at(-2)!.rows.join() : '';
       return {
@@ -78,7 +78,7 @@ class MysqlDriver extends FamilyDriver {
       isReadOnly: before.isReadOnly,
       end: async (hasCommitted) => {
         const after = await observe('ROLLBACK; SET autocommit = 1');
-        // `session_track_gtids` names no commit of a statement that fails, so it cannot decide this.
+        // The GTID in a reply would not do here, because the reply to a statement that fails has none.
         // A rollback warns if it has left changes of MyISAM tables.
         const mayHaveLogged = hasCommitted || after.hasWarned || mayCommitByItself(op);
         return {

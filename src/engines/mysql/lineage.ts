@@ -57,15 +57,18 @@ export function findOffset(set: GtidSet): number {
 }
 
 /**
- * The transactions that servers have written while they did not lead. They would pass for those of the leader. A follower
- * can have some of another server, because a new leader sends its own before its mark. From that mark on, they count.
+ * Counts the errant transactions of all servers, which must not count as progress in the leader's log. A follower can have
+ * errant transactions of another server, because a new leader sends these before its mark. The mark makes them regular.
  */
 function countErrant(set: GtidSet): number {
   const writers = new Set([...set.keys()].map((origin) => origin.split(':')[0]!));
   return [...writers].reduce((sum, uuid) => sum + countFollowerWrites(set, uuid), 0);
 }
 
-/** The transactions that the server `uuid` has written outside its own branches. The fork of an old leader has none. */
+/**
+ * Counts the transactions that the server `uuid` has written outside its own branches. The leader of the newest branch in
+ * `set` has none, even if it has been replaced since: all its transactions belong to that branch.
+ */
 export function countFollowerWrites(set: GtidSet, uuid: string): number {
   const marks = listMarks(set);
   const isLastLeader = isBranchOf(marks.at(-1)?.branch ?? '', uuid);
@@ -111,8 +114,9 @@ export function findWriter(uuid: string, isReadOnly: boolean, read: (column: str
 }
 
 /**
- * The number of transactions in the log `own` that the log `other` lacks. After a server has discarded transactions, it gives
- * their GTIDs to new ones. So the branches count too.
+ * The number of transactions in the log `own` that the log `other` lacks. Subtracting the sets can give too few, because a
+ * server reuses the GTIDs of transactions that it has discarded. So the distance from the fork is a second lower bound: if
+ * `own` is at offset 8 of branch A, and A ended at 5 in `other`, at least 3 transactions have diverged.
  */
 export function countDiverged(own: GtidSet, other: GtidSet): number {
   const marks = listMarks(own);

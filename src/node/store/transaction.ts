@@ -13,7 +13,7 @@ export interface Transaction {
   write(): void;
   /**
    * Call it before a read. All reads of a turn share one transaction, because a read on its own locks and unlocks the file:
-   * a row takes 2.6 µs that way, and 0.8 µs in a transaction and as an array. Outside of a turn each read stands on its own.
+   * a row takes 2.6 µs that way, and 0.8 µs as an array within a transaction. Outside of a turn each read stands on its own.
    */
   read(): void;
   /** The turn has written to this database. */

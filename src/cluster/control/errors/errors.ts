@@ -231,7 +231,7 @@ export function errorFromWire(code: string, facts: Facts): ReplabError {
 }
 
 /**
- * The error for the outcome of an operation; null for `ok`. `facts`: what the caller knows, such as cluster and node.
+ * The error for the outcome of an operation; null for `ok`. `given`: what the caller knows, such as cluster and node.
  */
 export function errorOfOutcome<Given>(
   outcome: Outcome,

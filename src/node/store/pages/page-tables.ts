@@ -2,6 +2,8 @@
  * The keys and the users' tables under physical replication (`--log wal`). They are in a database of their own, pages.db,
  * and each write is one commit of it. If an UPDATE changes pages 2 and 5, its log entry has the images of those two pages,
  * and a follower writes them into its own pages.db without running any SQL.
+ *
+ * pages.db is only a working copy. data.db keeps the committed image of each page, so `discard` loses no committed write.
  */
 import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
@@ -40,7 +42,7 @@ export class PageTables implements TableStore {
   readonly #data: DataParts;
   readonly #setting: SqlSetting;
   readonly #file: PageFile;
-  readonly #rows: PageRows;
+  readonly #savedPages: PageRows;
   #lastOpened: Opened | null = null;
   /** The number of keys that the uncommitted write has added. */
   #addedKeys = 0;
@@ -48,7 +50,7 @@ export class PageTables implements TableStore {
   constructor(data: DataParts, path: string, setting: SqlSetting) {
     this.#data = data;
     this.#setting = setting;
-    this.#rows = pageRows(data.sql);
+    this.#savedPages = pageRows(data.sql);
     this.#file = new PageFile(path, setting.format.pageSize, () => readSavedPages(data.sql));
   }
 
@@ -62,6 +64,7 @@ export class PageTables implements TableStore {
       this.#addedKeys += growth({ key, old, new: value });
       return old;
     },
+    // A follower applies pages, and never changes of rows.
     tryChange: () => false,
   };
 
@@ -92,7 +95,7 @@ export class PageTables implements TableStore {
     const pageCount = sql.prepare('pragma page_count').get()!['page_count'] as number;
     let pages = this.#file.takeCommit();
     // The first entry also has the pages of the empty database.
-    if (this.#rows.isEmpty()) {
+    if (this.#savedPages.isEmpty()) {
       this.#file.checkpoint();
       pages = [...this.#file.readPages()];
     }
@@ -116,6 +119,7 @@ export class PageTables implements TableStore {
     return null;
   }
 
+  /** The names in the schema whose use may make a statement run long. */
   findCostlyNames(): ReturnType<TableStore['findCostlyNames']> {
     return this.#user.catalog.costly;
   }
@@ -130,11 +134,12 @@ export class PageTables implements TableStore {
     return 0;
   }
 
+  /** Replaces the data with those of a snapshot. `swapKeys` replaces the table `kv` in data.db. */
   install(items: Iterable<TableItem>, swapKeys: () => void): void {
     swapKeys();
     this.#file.discard();
-    this.#rows.clear();
-    for (const item of items) if ('page' in item) this.#rows.save(0, item.page, item.bytes);
+    this.#savedPages.clear();
+    for (const item of items) if ('page' in item) this.#savedPages.save(0, item.page, item.bytes);
   }
 
   checkpoint(): ReturnType<TableStore['checkpoint']> {
@@ -144,6 +149,7 @@ export class PageTables implements TableStore {
     return { file: file.path, bytes: statSync(file.path).size, pageSize, sha256: file.hashContents() };
   }
 
+  /** Drops the uncommitted state and the caches, after a rollback. */
   forget(): void {
     this.#addedKeys = 0;
     this.#file.discard();
@@ -186,7 +192,7 @@ export class PageTables implements TableStore {
   /** Saves the pages in data.db too, in the transaction of the log. */
   #savePages({ pages, keys }: PagesBody): void {
     const head = this.#data.head();
-    for (const [page, bytes] of pages) head.digest = this.#rows.save(head.digest, page, bytes);
+    for (const [page, bytes] of pages) head.digest = this.#savedPages.save(head.digest, page, bytes);
     head.keys = keys;
   }
 }

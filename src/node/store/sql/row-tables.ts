@@ -94,7 +94,7 @@ export class RowTables implements TableStore {
       writeSequences(sql, sequences);
       return {
         draft: {
-          schema: this.#hashDefinitions(),
+          schema: this.#hashSchemaText(),
           changes: request.steps as readonly RowChange[],
           result,
         },
@@ -127,6 +127,7 @@ export class RowTables implements TableStore {
     return applied.ok ? null : applied.detail!;
   }
 
+  /** The names in the schema whose use may make a statement run long. */
   findCostlyNames(): ReturnType<TableStore['findCostlyNames']> {
     return this.#parts.connection.catalog.costly;
   }
@@ -150,6 +151,7 @@ export class RowTables implements TableStore {
     return this.#hashed.hash;
   }
 
+  /** Replaces the data with those of a snapshot. `swapKeys` replaces the table `kv` in data.db. */
   install(items: Iterable<TableItem>, swapKeys: () => void): void {
     const { connection, capture } = this.#parts;
     capture.dropTriggers();
@@ -166,6 +168,7 @@ export class RowTables implements TableStore {
     return { file, bytes: statSync(file).size, pageSize, sha256: null };
   }
 
+  /** Drops the uncommitted state and the caches, after a rollback. */
   forget(): void {
     this.#lazyParts?.connection.forgetCatalog();
     this.#lazyParts?.capture.forgetChanges();
@@ -255,7 +258,7 @@ export class RowTables implements TableStore {
   #commitDraft(op: SqlText, { schema, changes, result }: SqlDraft): OrRefused<Logged> {
     const { kind, replacesValues } = this.#setting.format;
     const committed = this.#transact(true, (request): Logged => {
-      if (schema !== this.#hashDefinitions()) throw new SqlRefusal('sql-error', 'the schema has changed');
+      if (schema !== this.#hashSchemaText()) throw new SqlRefusal('sql-error', 'the schema has changed');
       request.writeRows(changes);
       if (logKinds[kind].repeatsStatements && !replacesValues)
         return { result, body: describeStatement(op, undefined) };
@@ -269,7 +272,7 @@ export class RowTables implements TableStore {
   }
 
   /** Shows whether the schema has changed between a draft and its commit. */
-  #hashDefinitions(): Hash48 {
+  #hashSchemaText(): Hash48 {
     return this.#parts.connection.catalog.objects.reduce(
       (sum, { create }) => addHash(sum, hash48(create)),
       0,
