@@ -80,7 +80,6 @@ const options = {
     ...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }),
     'react-devtools-core',
   ],
-  alias: { 'node:sqlite': './.config/quiet-sqlite.ts' },
   logLevel: 'silent',
   metafile: true,
   write: false,

@@ -2,7 +2,7 @@
 // find it through a link in node_modules/.bin/. Node.js 20 must be able to run this file.
 //
 // A pin can be missing or useless, as on FreeBSD or with musl. The Node.js that runs npm then serves, if it is new enough.
-import { existsSync, rmSync, symlinkSync } from 'node:fs';
+import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { CannotStart } from '../bin/cannot-start.mjs';
 import { fetchRuntime } from '../bin/fetch-runtime.mjs';
@@ -14,8 +14,12 @@ const folder = join(root, 'node_modules/.node');
 const link = join(root, 'node_modules/.bin/node');
 
 try {
-  if (!existsSync(folder)) await fetchRuntime(readPin(), folder, whyUnusable);
   rmSync(link, { force: true });
+  // After a `git pull`, the folder may hold the runtime of an earlier pin that is now too old.
+  if (whyUnusable(join(folder, 'bin/node')) !== null) {
+    rmSync(folder, { recursive: true, force: true });
+    await fetchRuntime(readPin(), folder, whyUnusable);
+  }
   symlinkSync('../.node/bin/node', link);
 } catch (error) {
   const running = process.versions.node;

@@ -2,18 +2,16 @@
 const { existsSync } = require('node:fs');
 const { dirname } = require('node:path');
 
-/** The nodes call `setAuthorizer` of node:sqlite, which this release added. */
-const oldest = '24.10';
+/** The oldest major version of Node.js that runs replab. `engines` in package.json has the same number. */
+const oldest = 26;
 
 const root = `${dirname(__dirname)}/`;
 
 const isBuilt = existsSync(`${root}dist/cli.cjs`);
 
-/** @param {string} version such as 24.10.0 */
+/** @param {string} version such as 26.1.0 */
 function isNewEnough(version) {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [oldestMajor = 0, oldestMinor = 0] = oldest.split('.').map(Number);
-  return major > oldestMajor || (major === oldestMajor && minor >= oldestMinor);
+  return Number.parseInt(version, 10) >= oldest;
 }
 
 /** The way out if replab is not built. Only a clone has the source to build it from. */

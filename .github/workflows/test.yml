@@ -18,7 +18,7 @@ jobs:
     # .ci/run installs the databases and the browser only as root. A runner's own user is not root, so the job runs in a
     # Debian container. Tests kill parents, and --init collects the orphans.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --shm-size=1g
     env:
       # A container may not mount the small file system with which the tests fill a disk.
@@ -44,5 +44,5 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm test

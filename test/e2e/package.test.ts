@@ -87,7 +87,7 @@ describe.runIf(hasRegistry)('the installed package', () => {
     const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
     const user = createUser(tempDir(), tools);
     const replab = await ways['global-file'](user, { repository: '', tarball: installed.tarball });
-    expect(await expectWorking(user, replab)).toMatch(/^replab needs Node.js 24.10 .* It fetches node-/);
+    expect(await expectWorking(user, replab)).toMatch(/^replab needs Node.js 26 .* It fetches node-/);
     expect((await type(user, 'npm ls --global --all')).stdout).toMatch(/ mysql2@[^]* pg@/);
   });
 

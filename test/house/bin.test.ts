@@ -49,7 +49,7 @@ function writeNode(dir: string, version: string): string {
   return writeScript(join(dir, 'node'), lines.join('\n'));
 }
 
-/** The real bin/ in a folder whose name has a space. On the path are a Node.js, and an npm that serves 24.50.0. */
+/** The real bin/ in a folder whose name has a space. On the path are a Node.js, and an npm that serves 26.50.0. */
 function setUp({ version = '20.1.0', built = true } = {}) {
   const home = tempDir();
   const dir = join(home, 'my replab');
@@ -58,13 +58,13 @@ function setUp({ version = '20.1.0', built = true } = {}) {
   mkdirSync(join(dir, 'dist'));
   if (built) writeFileSync(join(dir, 'dist/cli.cjs'), cli);
 
-  writeNode(join(home, 'package/bin'), '24.50.0');
+  writeNode(join(home, 'package/bin'), '26.50.0');
   writeFileSync(join(home, 'package/LICENSE'), '');
   execFileSync('tar', ['-czf', 'node.tgz', 'package'], { cwd: home });
   const sum = createHash('sha512').update(readFileSync(join(home, 'node.tgz')));
   writeFileSync(
     join(dir, 'bin/runtimes.txt'),
-    `${type()} ${machine()} node@24.50.0 sha512-${sum.digest('base64')}\n`,
+    `${type()} ${machine()} node@26.50.0 sha512-${sum.digest('base64')}\n`,
   );
   const setNpm = (lines: string): string => writeScript(join(home, 'path/npm'), lines);
   setNpm('cp "$HOME/node.tgz" "$4"');
@@ -79,30 +79,30 @@ function setUp({ version = '20.1.0', built = true } = {}) {
 const startsOf = ({ stdout }: { stdout: string }): string =>
   (JSON.parse(stdout) as { starts: string }).starts;
 
-test('the runtime must be 24.10 or newer', () => {
-  const versions = ['20.20.0', '24.9.9', '24.10.0', '24.100.0', '25.0.0'];
-  expect(versions.filter(isNewEnough)).toEqual(['24.10.0', '24.100.0', '25.0.0']);
+test('the runtime must be 26 or newer', () => {
+  const versions = ['20.20.0', '24.21.0', '25.9.0', '26.0.0', '100.0.0'];
+  expect(versions.filter(isNewEnough)).toEqual(['26.0.0', '100.0.0']);
 });
 
 describe('bin/replab', () => {
   test('starts a Node.js on the path once, if it is new enough, also through a link', async () => {
-    const { home, dir, run } = setUp({ version: '24.10.0' });
+    const { home, dir, run } = setUp({ version: '26.0.0' });
     const bin = join(home, 'replab');
     symlinkSync(join(dir, 'bin/replab'), bin);
     const { stdout, stderr } = await run(['put', '--', '-k', 'a b'], { bin });
-    expect(JSON.parse(stdout)).toEqual({ args: ['put', '--', '-k', 'a b'], input: '', starts: '24.10.0' });
+    expect(JSON.parse(stdout)).toEqual({ args: ['put', '--', '-k', 'a b'], input: '', starts: '26.0.0' });
     expect(stderr).toBe('');
     expect((await run(['exit', '9'], { bin })).exitCode).toBe(9);
   });
 
   test('prefers the Node.js of a clone, and REPLAB_NODE to that; so does a link to bin/replab.js', async () => {
     const { home, dir, run } = setUp();
-    writeNode(join(dir, 'node_modules/.node/bin'), '24.20.0');
-    const more = { REPLAB_NODE: writeNode(join(home, 'mine'), '26.0.0') };
+    writeNode(join(dir, 'node_modules/.node/bin'), '26.20.0');
+    const more = { REPLAB_NODE: writeNode(join(home, 'mine'), '27.0.0') };
     const bin = join(home, 'replab');
     symlinkSync(join(dir, 'bin/replab.js'), bin);
     const ran = await Promise.all([run([]), run([], { more }), run([], { bin }), run([], { bin, more })]);
-    expect(ran.map(startsOf)).toEqual(['24.20.0', '26.0.0', '20.1.0 24.20.0', '20.1.0 26.0.0']);
+    expect(ran.map(startsOf)).toEqual(['26.20.0', '27.0.0', '20.1.0 26.20.0', '20.1.0 27.0.0']);
   });
 
   test.for([
@@ -110,7 +110,7 @@ describe('bin/replab', () => {
     { named: 'old/node', why: /old\/node is Node.js 24.9.0/ },
     { named: 'true', why: /true does not run as Node.js/ },
   ])('refuses REPLAB_NODE=$named', async ({ named, why }) => {
-    const { home, run } = setUp({ version: '24.10.0' });
+    const { home, run } = setUp({ version: '26.0.0' });
     writeNode(join(home, 'old'), '24.9.0');
     writeFileSync(join(home, 'true'), '#!/bin/sh\n', { mode: 0o755 });
     const ran = await run([], { more: { REPLAB_NODE: join(home, named) } });
@@ -134,13 +134,13 @@ describe('with an old Node.js', () => {
     expect(JSON.parse(first.stdout)).toEqual({
       args: ['put', 'x'],
       input: 'typed',
-      starts: '24.9.0 24.50.0',
+      starts: '24.9.0 26.50.0',
     });
     expect(first.stderr).toBe(
-      `replab needs Node.js 24.10 or newer, and this is 24.9.0. It fetches node@24.50.0 with npm, once, into ${cache}.`,
+      `replab needs Node.js 26 or newer, and this is 24.9.0. It fetches node@26.50.0 with npm, once, into ${cache}.`,
     );
     const second = await run([]);
-    expect([startsOf(second), second.stderr]).toEqual(['24.50.0', '']);
+    expect([startsOf(second), second.stderr]).toEqual(['26.50.0', '']);
   });
 
   test('two first commands at once both run, and leave one runtime', async () => {
@@ -152,8 +152,8 @@ describe('with an old Node.js', () => {
     const more = { XDG_CACHE_HOME: join(home, 'my cache') };
     const ran = await Promise.all([run(['exit', '9'], { more }), run(['exit', '0'], { more })]);
     expect(ran.map(({ exitCode }) => exitCode)).toEqual([9, 0]);
-    expect(readdirSync(join(home, 'my cache/replab'))).toEqual(['node@24.50.0']);
-    expect(startsOf(await run([], { more }))).toBe('24.50.0');
+    expect(readdirSync(join(home, 'my cache/replab'))).toEqual(['node@26.50.0']);
+    expect(startsOf(await run([], { more }))).toBe('26.50.0');
   });
 
   test('Ctrl-C during the download leaves nothing', async () => {
@@ -170,12 +170,12 @@ describe('with an old Node.js', () => {
     );
     expect((await run([])).signal).toBe('SIGKILL');
     expect((await run([])).exitCode).toBe(0);
-    expect(readdirSync(cache)).toEqual(['node@24.50.0']);
+    expect(readdirSync(cache)).toEqual(['node@26.50.0']);
     // This command notes that the runtime works.
-    expect(startsOf(await run([]))).toBe('24.50.0');
-    expect(existsSync(join(cache, 'node@24.50.0/works'))).toBe(true);
+    expect(startsOf(await run([]))).toBe('26.50.0');
+    expect(existsSync(join(cache, 'node@26.50.0/works'))).toBe(true);
     for (const damaged of ['', '#!/bin/sh\nkill -KILL $$\n']) {
-      writeFileSync(join(cache, 'node@24.50.0/bin/node'), damaged);
+      writeFileSync(join(cache, 'node@26.50.0/bin/node'), damaged);
       expect(await run([])).toMatchObject({
         exitCode: 7,
         stderr: expect.stringContaining('fetches it again'),
@@ -238,7 +238,7 @@ describe('import "replab"', () => {
 
   test('tells an old Node.js which one it needs', () => {
     expect(load({ version: '24.9.0', built: true })).toMatch(
-      /^Error: The library of replab needs Node.js 24.10 or newer, and this is 24.9.0.$/m,
+      /^Error: The library of replab needs Node.js 26 or newer, and this is 24.9.0.$/m,
     );
   });
 
@@ -249,7 +249,7 @@ describe('import "replab"', () => {
   });
 
   test('says what to do when replab is not built', () => {
-    expect(load({ version: '24.10.0', built: false })).toMatch(
+    expect(load({ version: '26.0.0', built: false })).toMatch(
       /^Error: replab is not built. Install replab again/m,
     );
   });
@@ -270,14 +270,21 @@ describe('the Node.js of a clone', () => {
     expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
     setNpm('exit 1');
     expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
-    expect((await run(['--version'], { bin: link })).stdout).toBe('v24.50.0');
-    expect(startsOf(await run([]))).toBe('24.50.0');
+    expect((await run(['--version'], { bin: link })).stdout).toBe('v26.50.0');
+    expect(startsOf(await run([]))).toBe('26.50.0');
+  });
+
+  test('replaces one that has become too old', async () => {
+    const { dir, install, link, run } = setUpClone('26.0.0');
+    writeNode(join(dir, 'node_modules/.node/bin'), '24.21.0');
+    expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
+    expect((await run(['--version'], { bin: link })).stdout).toBe('v26.50.0');
   });
 
   test.for([
-    ['no pin', '24.10.0', 0, /none for this platform[^]*uses Node.js 24.10.0 from the PATH/],
-    ['no package', '24.10.0', 0, /npm says "no such version"[^]*uses Node.js 24.10.0 from the PATH/],
-    ['no package', '22.1.0', 1, /Node.js 22.1.0 is too old. Install 24.10 or newer/],
+    ['no pin', '26.0.0', 0, /none for this platform[^]*uses Node.js 26.0.0 from the PATH/],
+    ['no package', '26.0.0', 0, /npm says "no such version"[^]*uses Node.js 26.0.0 from the PATH/],
+    ['no package', '22.1.0', 1, /Node.js 22.1.0 is too old. Install 26 or newer/],
   ] as const)(
     'with %s and Node.js %s, the installation exits with %i',
     async ([lack, version, exit, text]) => {

@@ -1,7 +1,7 @@
 /**
  * Tries each way to install replab with each Node.js, and prints the table. It needs the npm registry.
  *
- *   npm run test:install -- [20|22|24 ...] [pack|global-file|global-git|project-git|npx-file ...]
+ *   npm run test:install -- [20|24|26 ...] [pack|global-file|global-git|project-git|npx-file ...]
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,11 +12,11 @@ import { root } from '../support/root.ts';
 import { installTools } from './node-tools.ts';
 import { createRepository, createUser, expectWorking, type, ways, type User } from './ways.ts';
 
-/** Each Node.js with the npm that comes with it. 24.10 is the oldest that replab runs on. */
+/** Each Node.js with the npm that comes with it. 26.0 is the oldest that replab runs on. */
 const versions = {
   20: { node: '20', npm: '10' },
-  22: { node: '22', npm: '10' },
-  24: { node: '24.10.0', npm: '11' },
+  24: { node: '24', npm: '11' },
+  26: { node: '26.0.0', npm: '11' },
 };
 const majors = Object.keys(versions);
 const rows = ['pack', ...Object.keys(ways)];
@@ -75,7 +75,7 @@ async function tryColumn(major: string, tools: string, repository: string): Prom
       const user = userFor(row);
       const said = await expectWorking(user, await install(user, { tarball, repository }));
       if (said.includes('It fetches')) fetches += 1;
-      assert.equal(fetches, major === '24' ? 0 : 1, 'only an old Node.js fetches a runtime, and only once');
+      assert.equal(fetches, major === '26' ? 0 : 1, 'only an old Node.js fetches a runtime, and only once');
       assert.doesNotMatch(said, /Warning/);
     });
   }

@@ -40,7 +40,7 @@ export function isBlocked(socket: PipeSink): boolean {
 /**
  * Sends RST at once: bytes that were written and have not left are lost. A socket that is still connecting is only
  * destroyed, because `resetAndDestroy` would wait, and send what was written. If FIN is just leaving, RST follows it,
- * because Node 24.21 would fail with EINVAL and never close the socket.
+ * because Node.js 26.15 would fail with EINVAL and never close the socket.
  */
 export function resetSocket(socket: Socket): void {
   if (socket.destroyed) return;

@@ -94,7 +94,7 @@ export function makePrivateDir(path: string): void {
   }
 }
 
-/** Not `recursive`: Node.js 24 hangs if the parent exists and refuses with ENOENT, as /proc does. */
+/** Not `recursive`: Node.js 26.0 hangs if the parent exists and refuses with ENOENT, as /proc does. */
 function makeDirs(path: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return;
   if (!existsSync(dirname(path))) makeDirs(dirname(path));

@@ -21,7 +21,7 @@ export async function plant(bugs: readonly Planted[]): Promise<LoadWithBug> {
     bundle: true,
     format: 'iife',
     globalName: 'simulator',
-    target: 'node24',
+    target: 'node26',
     // Yjs warns if a process loads it twice.
     external: ['yjs'],
     plugins: [withVersions(bugs)],

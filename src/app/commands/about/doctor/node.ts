@@ -1,7 +1,7 @@
 import type { Check, MachineFinding } from './check.ts';
 
-/** The nodes call `setAuthorizer` of node:sqlite, which this release added. bin/needs.js has the same number. */
-const oldest = '24.10';
+/** The oldest major version of Node.js that runs replab. bin/needs.js has the same number. */
+const oldest = 26;
 
 export const nodeCheck: Check = {
   title: 'Node.js',
@@ -10,7 +10,7 @@ export const nodeCheck: Check = {
 
 function version(): MachineFinding {
   const { node: running, sqlite } = process.versions;
-  if (running.localeCompare(oldest, 'en', { numeric: true }) < 0 || sqlite === undefined) {
+  if (Number.parseInt(running, 10) < oldest || sqlite === undefined) {
     return {
       level: 'trouble',
       what: `Node.js ${running} at ${process.execPath} is too old: replab needs ${oldest} or newer, with node:sqlite.`,
