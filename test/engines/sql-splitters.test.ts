@@ -152,7 +152,7 @@ test.for(Object.entries(dialects))(
   async ([engine, dialect]) => {
     const toWords = (texts: readonly string[]) => texts.map((text) => listWords(text, dialect.grammar));
     await fc.assert(
-      fc.asyncProperty(arbitraryScript(dialect), fc.nat(), async ({ text, statements }, place) => {
+      fc.property(arbitraryScript(dialect), fc.nat(), async ({ text, statements }, place) => {
         for (const split of dialect.splitters) expect(toWords(split(text))).toEqual(toWords(statements));
         // The first window of the file ends somewhere inside the statements.
         const padded = `-- x\n${' '.repeat(128 * 1024 - 5 - (place % text.length))}${text}`;
@@ -170,9 +170,9 @@ function asFile(text: string) {
 const longNasty = fc.array(nasty, { maxLength: 20 }).map((parts) => parts.join('text'));
 const pieceSize = fc.integer({ min: 1, max: 200 });
 
-test('the marks of a long comment may overlap, in each dialect', () => {
+test('the marks of a long comment may overlap, in each dialect', async () => {
   const marks = fc.array(fc.constantFrom('/*', '/*', '*/', '/', '*'), { minLength: 60, maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(marks, pieceSize, (parts, size) => {
       const text = `/* ${'/'.repeat(size)}${parts.join('')}${'*/ '.repeat(40)}`;
       for (const { grammar } of Object.values(dialects)) {
@@ -188,7 +188,7 @@ test('the marks of a long comment may overlap, in each dialect', () => {
 
 test.for(Object.entries(dialects))(
   'a long statement or comment of %s has the same end in pieces of any size',
-  ([, dialect]) => {
+  async ([, dialect]) => {
     const { grammar, strings, names, comments } = dialect;
     const comment = fc
       .tuple(fc.constantFrom(...comments), longNasty)
@@ -211,7 +211,7 @@ test.for(Object.entries(dialects))(
         .map((tokens) => `insert ${tokens.join(' ')}; select 'a long rest, which is no part of it'`),
       arbitraryScript(dialect).map(({ text }) => text),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         statement,
         fc.constantFrom(';', ';', '$$'),
@@ -237,7 +237,7 @@ test.for(Object.entries(dialects))(
   },
 );
 
-test('a long line for Redis has the same words in pieces of any size', () => {
+test('a long line for Redis has the same words in pieces of any size', async () => {
   const text = fc
     .array(
       fc.constantFrom('abc', ' ', '\\x41', '\\x4', '\\\\'.repeat(9), '\\n', '\\\\', '\\"', "\\'", '\\'),
@@ -248,7 +248,7 @@ test('a long line for Redis has the same words in pieces of any size', () => {
     )
     .map((parts) => parts.join(''));
   const word = fc.tuple(fc.constantFrom('', 'a'), fc.constantFrom('', '"', "'"), text);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word), pieceSize, (parts, size) => {
       const line = `rpush ${parts.map(([bare, mark, inner]) => bare + mark + inner + mark).join(' ')}`;
       const words = splitCliLine(line);
@@ -259,8 +259,8 @@ test('a long line for Redis has the same words in pieces of any size', () => {
   );
 });
 
-test('SQLite ends each statement where replab does', () => {
-  fc.assert(
+test('SQLite ends each statement where replab does', async () => {
+  await fc.assert(
     fc.property(arbitraryScript(dialects.replab), ({ text }) => {
       using database = new DatabaseSync(':memory:');
       database.exec('create table t (end)');
@@ -274,13 +274,16 @@ test('SQLite ends each statement where replab does', () => {
   );
 });
 
-test.for(Object.entries(dialects))('the tokens of %s cover any text without a gap', ([, { grammar }]) => {
-  fc.assert(
-    fc.property(fc.oneof(nasty, fc.string({ unit: 'binary' })), (text) => {
-      const tokens = [];
-      for (const lexer = new SqlLexer(text, grammar.lexicon); lexer.next();) tokens.push(lexer.token);
-      expect(tokens.join('')).toBe(text);
-      expect(tokens).not.toContain('');
-    }),
-  );
-});
+test.for(Object.entries(dialects))(
+  'the tokens of %s cover any text without a gap',
+  async ([, { grammar }]) => {
+    await fc.assert(
+      fc.property(fc.oneof(nasty, fc.string({ unit: 'binary' })), (text) => {
+        const tokens = [];
+        for (const lexer = new SqlLexer(text, grammar.lexicon); lexer.next();) tokens.push(lexer.token);
+        expect(tokens.join('')).toBe(text);
+        expect(tokens).not.toContain('');
+      }),
+    );
+  },
+);

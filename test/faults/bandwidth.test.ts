@@ -42,8 +42,8 @@ describe('a bandwidth', () => {
   const rate = fc.integer({ min: 1000, max: 100_000_000 });
   const units = fc.array(fc.integer({ min: 1, max: 200_000 }), { minLength: 1, maxLength: 30 });
 
-  test('is kept over every span of time, and used in full, although timers are late', () => {
-    fc.assert(
+  test('is kept over every span of time, and used in full, although timers are late', async () => {
+    await fc.assert(
       fc.property(
         rate,
         fc.array(units, { minLength: 1, maxLength: 4 }),

@@ -18,11 +18,11 @@ describe('conditions', () => {
     expect(mergeConditions([]).monotonicRate).toBe(1);
   });
 
-  test('faults on one node become one, whatever their order, and each is named', () => {
+  test('faults on one node become one, whatever their order, and each is named', async () => {
     const skews = fc
       .tuple(fc.integer({ min: -1e6, max: 1e6 }), fc.integer({ min: -90, max: 90 }), fc.nat(1e6))
       .filter(([offset, drift]) => offset !== 0 || drift !== 0);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(skews, { minLength: 1, maxLength: 4 }), fc.nat(1e7), (drawn, later) => {
         const faults = drawn.map(([offset, drift, since], at) => ({
           id: `f${at}`,

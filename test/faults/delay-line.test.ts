@@ -45,8 +45,8 @@ const enter = (line: DelayLine<number>, item: number, late: Lateness, under: Flo
   line.enter(item, null, { line: late, strays: [] }, under, now);
 
 describe('a delay line', () => {
-  test('keeps order under jitter, stalls and a changing delay, and loses nothing', () => {
-    fc.assert(
+  test('keeps order under jitter, stalls and a changing delay, and loses nothing', async () => {
+    await fc.assert(
       fc.property(shape, fc.array(step, { maxLength: 40 }), (first, steps) => {
         const line = new DelayLine<number>();
         const left: Left[] = [];
@@ -66,8 +66,8 @@ describe('a delay line', () => {
     );
   });
 
-  test('under one shape each leaves at its own time, or right behind the one before it', () => {
-    fc.assert(
+  test('under one shape each leaves at its own time, or right behind the one before it', async () => {
+    await fc.assert(
       fc.property(shape, fc.array(step, { maxLength: 30 }), (under, steps) => {
         const line = new DelayLine<number>();
         let now = 0;

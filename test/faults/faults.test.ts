@@ -17,8 +17,8 @@ describe('verdicts', () => {
     expect(held('cut n1:client')).toEqual(['n1>client on client:n1']);
   });
 
-  test('cut is exact: every held flow goes from the one to the other, and none of them passes', () => {
-    fc.assert(
+  test('cut is exact: every held flow goes from the one to the other, and none of them passes', async () => {
+    await fc.assert(
       fc.property(cutText, (text) => {
         const [from, to] = text.slice('cut '.length).split(':');
         for (const flow of flows) {
@@ -37,16 +37,16 @@ describe('verdicts', () => {
     expect(held('isolate n3')).toEqual(expected.toSorted());
   });
 
-  test('isolate is the partition of one node from the others', () => {
-    fc.assert(
+  test('isolate is the partition of one node from the others', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...nodes), (node) => {
         expect(held(`isolate ${node}`)).toEqual(held(`partition ${node}`));
       }),
     );
   });
 
-  test('a partition is symmetric: what cannot be said cannot be answered', () => {
-    fc.assert(
+  test('a partition is symmetric: what cannot be said cannot be answered', async () => {
+    await fc.assert(
       fc.property(partitionText, (text) => {
         const said = new Set(held(text).map((line) => line.split(' on ')[0]));
         for (const pair of said) expect(said).toContain(pair!.split('>').toReversed().join('>'));
@@ -54,8 +54,8 @@ describe('verdicts', () => {
     );
   });
 
-  test('a partition holds exactly what goes from one group to another', () => {
-    fc.assert(
+  test('a partition holds exactly what goes from one group to another', async () => {
+    await fc.assert(
       fc.property(partitionText, (text) => {
         const groups = text
           .slice('partition '.length)
@@ -85,8 +85,8 @@ describe('verdicts', () => {
     ]);
   });
 
-  test('verdicts do not depend on the order of the faults, and name every fault that holds', () => {
-    fc.assert(
+  test('verdicts do not depend on the order of the faults, and name every fault that holds', async () => {
+    await fc.assert(
       fc.property(fc.array(faultText, { maxLength: 5 }), (texts) => {
         const faults = active(...texts);
         for (const flow of flows) {
@@ -150,8 +150,8 @@ describe('faults in force', () => {
     expect(again).toEqual({ faults: before, changed: false, fault: before[1], replaced: [] });
   });
 
-  test('adding is idempotent, and what was added is in force', () => {
-    fc.assert(
+  test('adding is idempotent, and what was added is in force', async () => {
+    await fc.assert(
       fc.property(fc.array(faultText, { maxLength: 4 }), faultText, (texts, text) => {
         const start = texts.reduce<readonly ActiveFault[]>(
           (faults, each, at) => addFault(faults, { id: `f${at}`, since: 0, params: parsed(each) }).faults,

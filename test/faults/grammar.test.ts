@@ -105,8 +105,8 @@ describe('grammar', () => {
     expect(parseFault('isolate', ['n1'], ['n1'])).toMatch(/only node/);
   });
 
-  test('what a fault prints parses back to it', () => {
-    fc.assert(
+  test('what a fault prints parses back to it', async () => {
+    await fc.assert(
       fc.property(anyText, (text) => {
         expect(parsed(formatFault(parsed(text)))).toEqual(parsed(text));
       }),
@@ -133,8 +133,8 @@ describe('grammar', () => {
     },
   );
 
-  test('no fault prints a character that a shell would take for its own', () => {
-    fc.assert(
+  test('no fault prints a character that a shell would take for its own', async () => {
+    await fc.assert(
       fc.property(anyText, (text) => {
         expect(formatFault(parsed(text))).toMatch(/^[a-z]+ [-a-z0-9,:/.% ]+$/);
       }),

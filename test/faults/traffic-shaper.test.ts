@@ -201,8 +201,8 @@ describe('a passage', () => {
       { maxLength: 6 },
     );
 
-  test('loses nothing that did not count as lost; the end comes last, through changes and heals', () => {
-    fc.assert(
+  test('loses nothing that did not count as lost; the end comes last, through changes and heals', async () => {
+    await fc.assert(
       fc.property(stepsUnder(mixed), afterwards(mixed), fc.boolean(), (before, after, healed) => {
         const stream = played(before, after, healed);
         expect(stream.empty).toBe(true);
@@ -217,8 +217,8 @@ describe('a passage', () => {
     );
   });
 
-  test('parts of a message keep together: all of them leave or none, and nothing comes between', () => {
-    fc.assert(
+  test('parts of a message keep together: all of them leave or none, and nothing comes between', async () => {
+    await fc.assert(
       fc.property(stepsUnder(mixed), afterwards(mixed), fc.boolean(), (before, after, healed) => {
         const { left } = played(before, after, healed);
         for (const [at, item] of left.entries()) {
@@ -234,8 +234,8 @@ describe('a passage', () => {
     );
   });
 
-  test('keeps order where nothing is to be reordered or copied', () => {
-    fc.assert(
+  test('keeps order where nothing is to be reordered or copied', async () => {
+    await fc.assert(
       fc.property(stepsUnder(inOrder), afterwards(inOrder), fc.boolean(), (before, after, healed) => {
         const stream = played(before, after, healed);
         expect(stream.left).toEqual([...stream.fates.keys(), end]);

@@ -4,7 +4,7 @@ import { decodeFault, formatFault, outlineFault, parseFault } from '../../src/fa
 import { hasControls } from '../../src/lib/controls.ts';
 import { fc } from '../support/property.ts';
 
-test('the text of a trap keeps any pattern, is fit for a terminal, and names no node', () => {
+test('the text of a trap keeps any pattern, is fit for a terminal, and names no node', async () => {
   const unit = fc.constantFrom(
     ...` '"\\/#$*;(\`\n\u001B\u202Eé`.split(''),
     'n1',
@@ -14,7 +14,7 @@ test('the text of a trap keeps any pattern, is fit for a terminal, and names no 
     '😀',
   );
   const patterns = fc.string({ unit }).filter((text) => text.trim() !== '');
-  fc.assert(
+  await fc.assert(
     fc.property(patterns, (pattern) => {
       const trap = parseFault('trap', ['hang', '--match', pattern, '--nth', '2'], []) as FaultParams;
       expect(trap).toMatchObject({ nth: 2, match: pattern.trim().split(/\s+/).join(' ') });

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { formatCanonicalJson, formatJson, parseExactJson } from '../../src/lib/exact-json.ts';
 import { fc } from '../support/property.ts';
 
-test('any JSON beside a large integer is written as it came', () => {
-  fc.assert(
+test('any JSON beside a large integer is written as it came', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       const text = `[${json},12345678901234567891,${json}]`;
       expect(formatJson(parseExactJson(text))).toBe(text);

@@ -11,8 +11,8 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-test('a delta that went through JSON leads from any value to any other', () => {
-  fc.assert(
+test('a delta that went through JSON leads from any value to any other', async () => {
+  await fc.assert(
     fc.property(value, value, (before, after) => {
       const delta = JSON.parse(JSON.stringify(findDelta(before, after))) as JsonDelta | null;
       expect(delta === null ? before : applyDelta(before, delta)).toEqual(after);

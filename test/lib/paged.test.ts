@@ -7,8 +7,8 @@ const values = fc.array(fc.constantFrom(1, 2, 3, '1', null, 'a\nb', 'é€😀',
 const countIn = (list: readonly unknown[], value: unknown): number =>
   list.filter((one) => one === value).length;
 
-test('dropCommon keeps each copy of the values that two lists have in different numbers, in order', () => {
-  fc.assert(
+test('dropCommon keeps each copy of the values that two lists have in different numbers, in order', async () => {
+  await fc.assert(
     fc.property(values, values, values, fc.integer({ min: 4, max: 9 }), (shared, a, b, mostOpen) => {
       const [left, right] = [
         [...shared, ...a, ...shared],
@@ -31,8 +31,8 @@ test('a deleted value changes only the pages around it', () => {
   expect(dropCommon(before, after, { areUnique: true })).toEqual([[3], []]);
 });
 
-test('appendKept filters the second list', () => {
-  fc.assert(
+test('appendKept filters the second list', async () => {
+  await fc.assert(
     fc.property(values, values, (first, second) => {
       const joined = appendKept(packSmall(first), packSmall(second), (value) => value !== 1);
       const expected = [...first, ...second.filter((value) => value !== 1)];

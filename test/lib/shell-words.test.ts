@@ -58,8 +58,8 @@ test('words know where they stand', () => {
   });
 });
 
-test('a word that is quoted comes back', () => {
-  fc.assert(
+test('a word that is quoted comes back', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'grapheme' })), (words) => {
       expect(texts(words.map(quoteWord).join(' '))).toEqual(words);
     }),

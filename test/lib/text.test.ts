@@ -12,8 +12,8 @@ const text = fc.oneof(
     .map((parts) => parts.join('')),
 );
 
-test('compareText orders as the bytes of UTF-8 do', () => {
-  fc.assert(
+test('compareText orders as the bytes of UTF-8 do', async () => {
+  await fc.assert(
     fc.property(text, text, (x, y) => {
       const [a, b] = [x.toWellFormed(), y.toWellFormed()];
       expect(Math.sign(compareText(a, b))).toBe(Buffer.compare(Buffer.from(a), Buffer.from(b)));
@@ -22,8 +22,8 @@ test('compareText orders as the bytes of UTF-8 do', () => {
   );
 });
 
-test('jsonBytes counts what JSON.stringify makes, in UTF-8', () => {
-  fc.assert(
+test('jsonBytes counts what JSON.stringify makes, in UTF-8', async () => {
+  await fc.assert(
     fc.property(text, (raw) => {
       const wellFormed = raw.toWellFormed();
       const bytes = Buffer.byteLength(JSON.stringify(wellFormed)) - 2;

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { TokenBucket } from '../../src/lib/token-bucket.ts';
 import { fc } from '../support/property.ts';
 
-test('over any stretch of time it gives at most its rate and what was saved up, and no less when asked', () => {
+test('over any stretch of time it gives at most its rate and what was saved up, and no less when asked', async () => {
   const rate = fc.integer({ min: 1, max: 5000 });
   const gaps = fc.array(fc.double({ min: 0, max: 50, noNaN: true }), { minLength: 1, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(rate, fc.integer({ min: 1, max: 20 }), gaps, (perS, most, waits) => {
       const bucket = new TokenBucket(perS, most, 0);
       let now = 0;
@@ -19,8 +19,8 @@ test('over any stretch of time it gives at most its rate and what was saved up, 
   );
 });
 
-test('after the wait it names there is one, and not before', () => {
-  fc.assert(
+test('after the wait it names there is one, and not before', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5000 }),
       fc.double({ min: 0, max: 1e6, noNaN: true }),

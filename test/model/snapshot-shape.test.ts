@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isInterfaceDeclaration, isTypeAliasDeclaration } from 'typescript/unstable/ast';
+import { isInterfaceDeclaration, isTypeAliasDeclaration } from 'typescript/ast';
 import { expect, test } from 'vitest';
 import type { ValueShape } from '../../src/lib/shape.ts';
 import { snapshotShape } from '../../src/model/snapshot-shape.ts';
@@ -44,7 +44,7 @@ test('`expect` knows each field in the types of snapshots, also one that only a 
         .getSourceFile(join(root, 'src', file))!
         .statements.filter((one) => isInterfaceDeclaration(one) || isTypeAliasDeclaration(one))
         .find(({ name }) => name.text === type)!;
-      walker.add(type, checker.getTypeAtLocation(declaration.name)!);
+      walker.add(type, checker.getTypeAtLocation(declaration.name));
     }
   });
 

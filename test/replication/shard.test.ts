@@ -5,8 +5,8 @@ import { firstNodeOf, maxShards, shardOf, shardsOf } from '../../src/replication
 const keys = Array.from({ length: 4000 }, (_, i) => `user:${i}`);
 
 describe('the shard of a key', () => {
-  test('is one of them, the only one when there is one', () => {
-    fc.assert(
+  test('is one of them, the only one when there is one', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), fc.integer({ min: 1, max: maxShards }), (key, shards) => {
         expect(shardsOf(shards)).toContain(shardOf(key, shards));
       }),

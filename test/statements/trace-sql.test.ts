@@ -90,7 +90,7 @@ test.for(statements)('%s: %s', async ([kind, template]) => {
     .array(wrappers, { maxLength: 3 })
     .map((all) => all.reduce((inner, outer) => outer.replace('#', () => inner), '$1'));
   await fc.assert(
-    fc.asyncProperty(fc.infiniteStream(expression), async (expressions) => {
+    fc.property(fc.iterator(expression, { minLength: Infinity }), async (expressions) => {
       const sql = template.replaceAll('#', () => expressions.next().value as string);
       expect(traceNames(sql), sql).toEqual(await parseNames(sql));
     }),
@@ -140,9 +140,9 @@ test('the end of a long statement counts, and a statement without its end may wr
   expect(read('select id, na')).toMatchObject({ kind: 'call', isCut: true });
 });
 
-test('any sequence of tokens gets a description', () => {
+test('any sequence of tokens gets a description', async () => {
   const words = fc.constantFrom(...statements.flatMap(([, sql]) => sql.match(/\w+|\S/g)!));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(words, { size: 'medium' }), (all) => trace(all.join(' ')).kind !== undefined),
     { numRuns: 2000 },
   );

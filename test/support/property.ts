@@ -1,5 +1,5 @@
 // oxlint-disable-next-line no-restricted-imports -- Here it gets its seed.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Properties are tried with the same values in every run, so that a green commit stays green. PROPERTY_SEED=N

@@ -29,9 +29,9 @@ function watchWith(...rules: readonly Partial<TrapRule>[]) {
   return { watch, notices, arm, begin };
 }
 
-test('a trap fires once, after exactly N - 1 matching commits have succeeded', () => {
+test('a trap fires once, after exactly N - 1 matching commits have succeeded', async () => {
   const steps = fc.array(fc.constantFrom('other', 'fails', 'succeeds'), { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...trapEffects),
       fc.integer({ min: 1, max: 4 }),

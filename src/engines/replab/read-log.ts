@@ -69,7 +69,7 @@ export async function* followLog(
 }
 
 /** The entries after `index` up to `last`, as far as the log still has them. */
-export async function* listLog(
+async function* listLog(
   reader: Pick<NodeReader, 'log'>,
   index: number,
   last: number,

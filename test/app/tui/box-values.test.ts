@@ -36,10 +36,10 @@ function drawMap(poll: Observation, newest: Snapshot): readonly string[] {
   return model.frame();
 }
 
-test('whenever each node is read, a plain value is that of the drawn position, and only such values are compared', () => {
+test('whenever each node is read, a plain value is that of the drawn position, and only such values are compared', async () => {
   // A node moves on between the snapshot before its read, the read, the snapshot after it, and the frame.
   const steps = fc.array(fc.nat(1), { minLength: 4, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(steps, steps, steps), (nodes) => {
       const [before, read, after, drawn] = [1, 2, 3, 4].map((moment) =>
         nodes.map((own) => own.slice(0, moment).reduce((sum, step) => sum + step, 20)),

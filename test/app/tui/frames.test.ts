@@ -109,8 +109,8 @@ describe('whatever was seen, whatever the size', () => {
     ),
   });
 
-  test('a frame has the rows of the screen, and no line is wider', () => {
-    fc.assert(
+  test('a frame has the rows of the screen, and no line is wider', async () => {
+    await fc.assert(
       fc.property(anyScene, ({ of, nodes, columns, rows, ascii, keys }) => {
         const model = told([...writing(nodes), of(nodes)], {
           size: { columns, rows },

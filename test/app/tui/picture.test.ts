@@ -282,7 +282,7 @@ test('a node that was not read has no value after a read of a merged value', () 
   expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x │.*){3}/);
 });
 
-test('any text fits any size, and leaves the frames straight', () => {
+test('any text fits any size, and leaves the frames straight', async () => {
   const snapshots = [
     healthy(1, 0, 0),
     behind(2, 9, 3, 0),
@@ -295,7 +295,7 @@ test('any text fits any size, and leaves the frames straight', () => {
     maxLength: 30,
   });
   const size = [fc.integer({ min: 20, max: 200 }), fc.integer({ min: 0, max: 50 })] as const;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(0, 1, 2, 3, 4),
       fc.tuple(text, text),

@@ -19,14 +19,14 @@ describe('frames of a replay', () => {
     await expect(pages.join('')).toMatchFileSnapshot(`golden/replay-${name}.txt`);
   });
 
-  test('each frame fits, says that it is a replay, and keeps to --ascii', () => {
+  test('each frame fits, says that it is a replay, and keeps to --ascii', async () => {
     const run = recordStory({ gaps: ['Snapshots are missing after 3.00 s, because a file is damaged.'] });
     const sizes = fc.record({
       columns: fc.integer({ min: 20, max: 140 }),
       rows: fc.integer({ min: 3, max: 45 }),
     });
     const keys = fc.constantFrom('1', '2', '3', '4', '5', 'enter', '?');
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, keys, fc.integer({ min: 1000, max: 75_000 }), (size, key, atMs) => {
         const { press, text } = openAt(run, atMs, { size, ascii: true });
         press(key);
@@ -38,7 +38,7 @@ describe('frames of a replay', () => {
     );
   });
 
-  test('a time has the history that a live screen had, on whichever way it is reached', () => {
+  test('a time has the history that a live screen had, on whichever way it is reached', async () => {
     // More snapshots than lie between two checkpoints. The leader is dead for a while, so it has last known values.
     const snapshots = Array.from({ length: 300 }, (_, i) =>
       i % 100 >= 50 ? noLeader(3, 100 + i, i * 130) : behind(3, 100 + i, i % 7, i * 130),
@@ -47,7 +47,7 @@ describe('frames of a replay', () => {
     const keys = fc.array(fc.constantFrom('left', 'right', '<', '>', ',', '.', 'n', 'N', 'end'), {
       maxLength: 12,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (names) => {
         const { press, text, playback, player } = openAt(run, 20_000);
         press(...names);

@@ -62,10 +62,10 @@ describe('where a read goes', () => {
     expect(at(null).nodes[0]).toBe('n2');
   });
 
-  test('sticky: the same for a user whatever the order of nodes; who is lost takes nobody else along', () => {
+  test('sticky: the same for a user whatever the order of nodes; who is lost takes nobody else along', async () => {
     const home = orderOf('sticky').home!;
     expect(byHash('alice', nodes.toReversed())[0]).toBe(home);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.constantFrom(...nodes), (user, gone) => {
         const [first, second] = byHash(user, nodes);
         const left = byHash(

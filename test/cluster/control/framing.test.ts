@@ -13,11 +13,11 @@ function reader(maxBytes?: number) {
 }
 
 describe('framing of the control socket', () => {
-  test('lines come out whole, wherever the stream is cut', () => {
+  test('lines come out whole, wherever the stream is cut', async () => {
     const lines = fc.array(fc.record({ text: fc.string({ unit: 'grapheme' }), n: fc.integer() }), {
       maxLength: 5,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(lines, fc.array(fc.nat(40)), (sent, cuts) => {
         const { values, garbage, push } = reader();
         const bytes = Buffer.from(sent.map(encodeLine).join(''));

@@ -9,9 +9,9 @@ import { fc } from '../../support/property.ts';
 
 const shape = { fs: { read: 3, write: 2 }, keys: ['x', 'y'], unique: true, events: 30, read: oneOf };
 
-test('what is counted as it is met is what the checkers count in the end', () => {
+test('what is counted as it is met is what the checkers count in the end', async () => {
   let stale = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(smallHistories(shape), (history) => {
       const live = createLiveAnomalies();
       const ended = history.operations.filter(({ outcome }) => outcome === 'ok');

@@ -17,9 +17,9 @@ class Count {
 }
 
 describe('frame scanner', () => {
-  test('finds every frame, in the chunk that brings its first byte, however the stream is cut', () => {
+  test('finds every frame, in the chunk that brings its first byte, however the stream is cut', async () => {
     const frames = fc.array(fc.tuple(fc.constantFrom(...classes), fc.nat({ max: 60 })), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(frames, fc.array(fc.nat({ max: 700 }), { maxLength: 30 }), (made, cuts) => {
         const bytes = Buffer.concat(made.map(([name, length]) => frame(name, length)));
         const ends = [...new Set([...cuts.filter((cut) => cut < bytes.length), bytes.length])].toSorted(

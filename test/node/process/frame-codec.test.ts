@@ -80,9 +80,9 @@ describe('frames', () => {
     }
   });
 
-  test('any messages, cut anywhere, come out as they went in', () => {
+  test('any messages, cut anywhere, come out as they went in', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 700 }), { minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(samples, { minLength: 1, maxLength: 12 }), sizes, (messages, cut) => {
         const bytes = Buffer.concat(messages.flatMap((message) => encodeFrames(message)));
         expect(messagesOf(decodeAll(new FrameDecoder(), cutInto(bytes, cut)))).toEqual(messages);
@@ -196,8 +196,8 @@ describe('what is no frame is a fault, for good', () => {
     expect(decoder.next()).toMatchObject({ type: 'fault', kind: 'frame-header' });
   });
 
-  test('garbage never throws and never makes a message', () => {
-    fc.assert(
+  test('garbage never throws and never makes a message', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: frameHeaderBytes, maxLength: 400 }), (bytes) => {
         const decoded = decodeAll(new FrameDecoder(), [Buffer.from(bytes)]);
         expect(decoded.every((item) => item.type === 'fault')).toBe(true);
@@ -205,9 +205,9 @@ describe('what is no frame is a fault, for good', () => {
     );
   });
 
-  test('one spoiled byte anywhere is noticed', () => {
+  test('one spoiled byte anywhere is noticed', async () => {
     const frame = frameOf({ class: 'subscribe', stream: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(frame.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const spoiled = Buffer.from(frame);
         spoiled[at] = spoiled[at]! ^ change;

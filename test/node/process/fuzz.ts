@@ -38,17 +38,16 @@ export function fuzz({ name, inputs, check }: Target): void {
     }
   });
 
-  test(`${name}: anything, cut anywhere`, () => {
+  test(`${name}: anything, cut anywhere`, async () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1, maxLength: 6 });
-    const run = fc.check(
+    await fc.assert(
       fc.property(inputs, cuts, (bytes, sizes) => check(bytes, sizes)),
-      { numRuns: 1000 },
+      { numRuns: 1000, plugins: [() => ({ onAllRunsComplete: keepFailure })] },
     );
-    if (run.failed) keep(run);
-    expect(run.failed, fc.defaultReportMessage(run)).toBe(false);
   });
 
-  function keep({ seed, counterexample }: fc.RunDetails<[Buffer, number[]]>): void {
+  function keepFailure({ failed, seed, counterexample }: fc.RunDetails<[Buffer, number[]]>): void {
+    if (!failed) return;
     const bytes = counterexample?.[0].toString('latin1') ?? '';
     writeFileSync(
       fileOf(name),

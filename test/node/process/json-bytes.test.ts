@@ -19,9 +19,9 @@ function shorten(value: unknown): unknown {
   return typeof value === 'string' ? shortenForNote(value) : value;
 }
 
-test('the bytes are those of `JSON.stringify`, with shortened texts', () => {
+test('the bytes are those of `JSON.stringify`, with shortened texts', async () => {
   const json = new JsonBytes();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(lists, { maxLength: 4 }), (items) => {
       for (const item of items) json.add(item);
       expect(`[${json.take().toString()}]`).toBe(JSON.stringify(shorten(items)));

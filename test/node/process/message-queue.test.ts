@@ -40,8 +40,8 @@ test('no ack passes the subscribe between them, and no subscribe or reject is lo
   );
 });
 
-test('order is kept, the newest of every class stays, and what went was followed by its like', () => {
-  fc.assert(
+test('order is kept, the newest of every class stays, and what went was followed by its like', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...classNames), { maxLength: 60 }), (names) => {
       const queue = queueOf(names);
       const bytes = queue.bytes;

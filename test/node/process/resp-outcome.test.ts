@@ -74,8 +74,8 @@ test('only UNKNOWN is indefinite, and no word is one that clients retry', () => 
   );
 });
 
-test('any other error is a command that was not understood', () => {
-  fc.assert(
+test('any other error is a command that was not understood', async () => {
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       expect(() => parseFailure(text)).not.toThrow();
     }),

@@ -47,8 +47,8 @@ const words = fc.array(
 );
 
 describe('commands', () => {
-  test('any commands, cut anywhere, are read as they were written', () => {
-    fc.assert(
+  test('any commands, cut anywhere, are read as they were written', async () => {
+    await fc.assert(
       fc.property(fc.array(words, { minLength: 1, maxLength: 8 }), cuts, (commands, sizes) => {
         const parsed = parse(Buffer.from(commands.map((command) => encodeCommand(command)).join('')), sizes);
         const read = parsed.map((item) => (item.type === 'command' ? decodeTexts(item.args) : item.text));
@@ -151,11 +151,11 @@ describe('commands', () => {
     expect(parser.next()).toMatchObject({ type: 'fault' });
   });
 
-  test('garbage never throws', () => {
+  test('garbage never throws', async () => {
     const soup = fc.array(fc.constantFrom('*', '$', '\r\n', '1', '2', '-', 'a', '"', "'", ' ', '\0', 'ÿ'), {
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(soup, cuts, (pieces, sizes) => {
         for (const item of parse(Buffer.from(pieces.join(''), 'latin1'), sizes)) {
           expect(['command', 'fault']).toContain(item.type);
@@ -201,8 +201,8 @@ describe('replies', () => {
   const decodeReplies = (bytes: string | Buffer, sizes = [1 << 20]): DecodedReply[] =>
     decode(new RespReplyDecoder(), typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes, sizes);
 
-  test('RESP 3: any replies, cut anywhere, come back as they went', () => {
-    fc.assert(
+  test('RESP 3: any replies, cut anywhere, come back as they went', async () => {
+    await fc.assert(
       fc.property(fc.array(values, { minLength: 1, maxLength: 5 }), cuts, (replies, sizes) => {
         const bytes = replies.map((reply) => encodeReply(reply, 3)).join('');
         const decoded = decodeReplies(bytes, sizes).map((item) =>

@@ -20,10 +20,10 @@ import { fastDir } from './sqlite-subject.ts';
 import { fc } from '../../support/property.ts';
 import { openStore } from './open-store.ts';
 
-test('SQLite and memory answer alike, whatever is done to them', () => {
+test('SQLite and memory answer alike, whatever is done to them', async () => {
   const root = fastDir();
   let runs = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(countingTurns, (script) => {
       runs += 1;
       const memory = createMemoryStore(disk);
@@ -53,8 +53,8 @@ test('SQLite and memory answer alike, whatever is done to them', () => {
 });
 
 /** The simulator restores this. The test disk-files.test.ts covers copies of real files. */
-test('a copy of the twin is the store of then, and goes on like it', () => {
-  fc.assert(
+test('a copy of the twin is the store of then, and goes on like it', async () => {
+  await fc.assert(
     fc.property(turns, turns, (before, after) => {
       const store = createMemoryStore(disk);
       const run = (on: MemoryStore, script: readonly StoreTurn[]): unknown =>
@@ -86,8 +86,8 @@ function lookInside(store: HostStore): unknown {
 }
 
 /** A digest that forgot a row, or a chain that forgot an entry, would be seen here and nowhere above. */
-test('whatever was done, the digest is that of the rows, and replaying the log gives the same', () => {
-  fc.assert(
+test('whatever was done, the digest is that of the rows, and replaying the log gives the same', async () => {
+  await fc.assert(
     fc.property(turns, (script) => {
       const store = createMemoryStore(disk);
       for (const { actions, end } of script) {

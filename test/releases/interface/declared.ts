@@ -12,8 +12,8 @@ import {
   isTemplateExpression,
   type Node,
   type TemplateExpression,
-} from 'typescript/unstable/ast';
-import { type Type } from 'typescript/unstable/sync';
+} from 'typescript/ast';
+import { type Type } from 'typescript/sync';
 import { InterfaceRecord } from './record.ts';
 import { TypeWalker, withProject } from './types.ts';
 
@@ -23,7 +23,7 @@ export function readDeclaredJson(checkout: string): InterfaceRecord {
     const findSchema = (type: Type): string | undefined =>
       walker.listWords(walker.findField(type, 'schema'))[0];
     const walker: TypeWalker = new TypeWalker(checker, record, findSchema);
-    const typeOf = (node: Node): Type => checker.getTypeAtLocation(node)!;
+    const typeOf = (node: Node): Type => checker.getTypeAtLocation(node);
 
     /** The arguments of the call are a name and, after it, the fields. */
     const addNamed = (kind: string, args: readonly Node[]): void => {

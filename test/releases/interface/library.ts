@@ -2,8 +2,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isTypeAliasDeclaration, type Node } from 'typescript/unstable/ast';
-import { SymbolFlags } from 'typescript/unstable/sync';
+import { isTypeAliasDeclaration, type Node } from 'typescript/ast';
+import { SymbolFlags } from 'typescript/sync';
 import { InterfaceRecord } from './record.ts';
 import { TypeWalker, withProject } from './types.ts';
 
@@ -47,7 +47,7 @@ export function readLibraryTypes(entry: string): InterfaceRecord {
       );
       program.getSourceFile(file)!.forEachChild((node: Node) => {
         if (isTypeAliasDeclaration(node))
-          walker.add(node.name.text.replace('_', ' '), checker.getTypeFromTypeNode(node.type)!);
+          walker.add(node.name.text.replace('_', ' '), checker.getTypeFromTypeNode(node.type));
       });
       return record;
     });

@@ -10,13 +10,13 @@ import {
   type Type,
   type TypeReference,
   type UnionType,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { kindOfText, type InterfaceRecord } from './record.ts';
 
 export function withProject<T>(config: string, work: (project: Project) => T): T {
   const api = new API();
   try {
-    return work(api.updateSnapshot({ openProject: config }).getProject(config)!);
+    return work(api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!);
   } finally {
     api.close();
   }
@@ -106,7 +106,7 @@ export class TypeWalker {
     if (symbols.length === 0 && indexed.length === 0) return this.#inspectCall(type);
     const fields = checker
       .getTypeOfSymbol(symbols)
-      .map((one, i) => [`.${symbols[i]!.name.replace(/^.*(@\w+)@\d+$/, '$1')}`, one!] as const);
+      .map((one, i) => [`.${symbols[i]!.name.replace(/^.*(@\w+)@\d+$/, '$1')}`, one] as const);
     return { kind: 'object', parts: [...fields, ...indexed.map((one) => ['.*', one] as const)] };
   }
 
@@ -117,7 +117,7 @@ export class TypeWalker {
     if (call === undefined) return { kind: 'object', parts: [] };
     const parameters = call
       .getParameters()
-      .map((_, i) => [`(${i})`, checker.getParameterType(call, i)!] as const);
-    return { kind: 'function', parts: [...parameters, ['()', checker.getReturnTypeOfSignature(call)!]] };
+      .map((_, i) => [`(${i})`, checker.getParameterType(call, i)] as const);
+    return { kind: 'function', parts: [...parameters, ['()', checker.getReturnTypeOfSignature(call)]] };
   }
 }

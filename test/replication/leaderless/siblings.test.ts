@@ -39,9 +39,9 @@ const replica = fc
 
 test.for<VersionRule>(['dotted', 'lww'])(
   'joins of %s versions do not depend on order, grouping or repetition',
-  (rule) => {
+  async (rule) => {
     const join = (a: KeyVersions, b: KeyVersions): KeyVersions => joinVersions(a, b, rule);
-    fc.assert(
+    await fc.assert(
       fc.property(replica, replica, replica, (a, b, c) => {
         expect(join(a, b)).toEqual(join(b, a));
         expect(join(join(a, b), c)).toEqual(join(a, join(b, c)));
@@ -59,8 +59,8 @@ describe('a write', () => {
     expect(joinVersions(first, two, 'dotted')).toEqual(two);
   });
 
-  test('replaces exactly what its context covers, also where another replica still has it', () => {
-    fc.assert(
+  test('replaces exactly what its context covers, also where another replica still has it', async () => {
+    await fc.assert(
       fc.property(replica, replica, (read, other) => {
         const old = joinVersions(read, other, 'dotted');
         const written = writeVersion(old, versionOf(4, 1, 9), read.clock, 'dotted');

@@ -13,8 +13,8 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
 );
 const result: fc.Arbitrary<Result> = fc.string().map((value) => ({ kind: 'value', value }));
 
-test('seal: size, texts and chain are those of the entry, and outlive a trip through JSON', () => {
-  fc.assert(
+test('seal: size, texts and chain are those of the entry, and outlive a trip through JSON', async () => {
+  await fc.assert(
     fc.property(
       body,
       fc.oneof(fc.maxSafeInteger(), fc.constantFrom(0, 9, 10, 1e12, 0.5)),

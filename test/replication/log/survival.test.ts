@@ -47,9 +47,9 @@ function historyOf(log: Entries): LogHistory {
 
 const has = (log: Entries, position: Position): boolean => log.some((at) => samePosition(at, position));
 
-test('where epochs begin tells of each entry what reading all logs would, and what is lost does not come back', () => {
+test('where epochs begin tells of each entry what reading all logs would, and what is lost does not come back', async () => {
   const seen = { kept: 0, lost: 0, undecided: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 4, maxLength: 14 }), fc.nat(6), (steps, mask) => {
       const { logs, written, leader } = play(steps);
       const silent = mask < 3 ? mask : null;

@@ -88,7 +88,7 @@ function deliver(changes: readonly Change[], picks: readonly number[], rules: Co
 
 test.for(Object.entries({ ...writesByType, mixed: fc.oneof(...Object.values(writesByType)) }))(
   '%s: deliveries commute, and a merge is commutative, associative and idempotent',
-  ([, write]) => {
+  async ([, write]) => {
     const steps = fc.array(fc.tuple(fc.constantFrom(...ids), write, fc.constantFrom(0, 2, 20)), {
       minLength: 3,
       maxLength: 10,
@@ -118,7 +118,7 @@ test.for(Object.entries({ ...writesByType, mixed: fc.oneof(...Object.values(writ
       ])
         expect(serializeVersions(left!.stored)).toBe(serializeVersions(right!.stored));
     });
-    fc.assert(property, { numRuns: 60 });
+    await fc.assert(property, { numRuns: 60 });
   },
 );
 
@@ -179,7 +179,7 @@ test.for<
   expect([cluster.get('n2', key), cluster.status('n1').totals.conflicts]).toEqual([value, conflicts]);
 });
 
-test('M7: a counter is the sum of the increments that no deletion has seen', () => {
+test('M7: a counter is the sum of the increments that no deletion has seen', async () => {
   const write = fc.oneof(
     writesByType.counter,
     writesByType.counter,
@@ -188,7 +188,7 @@ test('M7: a counter is the sum of the increments that no deletion has seen', () 
   const steps = fc.array(fc.tuple(fc.constantFrom(...ids), write, fc.constantFrom(0, 2, 20)), {
     minLength: 8,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (made) => {
       const { cluster, changes } = makeChanges(made);
       const seen = changes

@@ -28,9 +28,9 @@ function missedBy(read: Operation, { operations }: Subject, versions: ValueVersi
   );
 }
 
-test('every violation is counted, as a slow second implementation counts', () => {
+test('every violation is counted, as a slow second implementation counts', async () => {
   let stale = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const subject = subjectOf(history, { kind: 'register' });
       const versions = new ValueVersions(subject);
@@ -47,9 +47,9 @@ test('every violation is counted, as a slow second implementation counts', () =>
   expect(stale).toBeGreaterThan(30);
 });
 
-test('how long a write was missed: the latest read that did says so, of every write that was read after', () => {
+test('how long a write was missed: the latest read that did says so, of every write that was read after', async () => {
   let late = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const subject = subjectOf(history, { kind: 'register' });
       const versions = new ValueVersions(subject);

@@ -30,9 +30,9 @@ export function describeProperty(
   violates: (subject: Subject) => boolean,
   numRuns = 1000,
 ): void {
-  test(`${checker.name}: a second, slow implementation says the same: ${what}`, () => {
+  test(`${checker.name}: a second, slow implementation says the same: ${what}`, async () => {
     const seen = { valid: 0, violated: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(smallHistories(shape), (history) => {
         const subject = subjectOf(history, shape.kind === undefined ? {} : { kind: shape.kind });
         const expected = violates(subject) ? 'violated' : 'valid';

@@ -128,7 +128,7 @@ describe('no alarm', () => {
     }
   });
 
-  test('from either clean run, whatever they have left', () => {
+  test('from either clean run, whatever they have left', async () => {
     const value = fc.constantFrom(
       '1',
       '2',
@@ -150,7 +150,7 @@ describe('no alarm', () => {
         fc.uniqueArray(key, { selector: (one) => one.name, maxLength: 3 }),
       )
       .map(([rows, keys]) => data(table('t', 'id a b', ...rows), ...keys));
-    fc.assert(
+    await fc.assert(
       fc.property(run, run, (first, second) => {
         const clean = learn(first, { second });
         expect([first, second].map((one) => tell(clean, one, 'lose-request'))).toEqual(['equal', 'equal']);
@@ -439,10 +439,10 @@ describe('a column with random values', () => {
     expect(tell(clean, run(2, credits), 'lose-reply', commits(made))).toBe(expected);
   });
 
-  test('dice that agree in some rows give no alarm', () => {
+  test('dice that agree in some rows give no alarm', async () => {
     const dice = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 30, maxLength: 30 });
     const run = (all: number[]) => data(table('players', 'n die', ...all.entries()));
-    fc.assert(
+    await fc.assert(
       fc.property(dice, dice, dice, (first, second, third) => {
         const clean = learn(run(first), { second: run(second) });
         expect(tell(clean, run(third), 'lose-reply', commits('a a'))).toBe('equal');

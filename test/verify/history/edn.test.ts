@@ -27,8 +27,8 @@ describe('EDN', () => {
       .join(between)}}`;
   }
 
-  test('any value between any blanks comes back', () => {
-    fc.assert(
+  test('any value between any blanks comes back', async () => {
+    await fc.assert(
       fc.property(value, blank, (error, between) => {
         const text = `{:type :invoke${between}:process 0 :f :read :value ${print(error, between)}}`;
         const { keyed, operations } = readHistory(text);

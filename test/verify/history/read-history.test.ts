@@ -214,8 +214,8 @@ describe('mistakes, with their line and what was expected', () => {
 describe('written and read back', () => {
   const shape = { fs: { read: 3, write: 3, cas: 1 }, keys: ['x', 'y z'], nodes: ['n1', 'n2'], read: oneOf };
 
-  test('our format keeps everything but the numbers of lines and the places between', () => {
-    fc.assert(
+  test('our format keeps everything but the numbers of lines and the places between', async () => {
+    await fc.assert(
       fc.property(smallHistories(shape), (history) => {
         const { operations } = readHistory(writeHistory(history.operations, { initial: null }));
         expect(operations).toHaveLength(history.operations.length);

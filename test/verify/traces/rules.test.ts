@@ -476,7 +476,7 @@ test('a look that has failed does not count as empty data', () => {
 
 test.for(['wipe', 'clear'])(
   'a random suite never passes if a %s has met other rows, and always if it has taken the usual way',
-  (fixture) => {
+  async (fixture) => {
     const step = fc
       .tuple(
         fc.constantFrom('add', 'put', 'once', 'set', 'drop', 'list'),
@@ -489,7 +489,7 @@ test.for(['wipe', 'clear'])(
       steps(3).map((all) => [...all, 'wipe u, wipe w'].join(', ')),
       { maxLength: 6 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         tests,
         steps(4),

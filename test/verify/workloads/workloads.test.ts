@@ -111,8 +111,8 @@ describe.for(Object.entries<Workload>(workloads))('%s', ([name, workload]) => {
     expect(known).toEqual(expect.arrayContaining([...workload.excluded]));
   });
 
-  test('what a store that does everything at once makes of it, keeps every claim that loads are checked for', () => {
-    fc.assert(
+  test('what a store that does everything at once makes of it, keeps every claim that loads are checked for', async () => {
+    await fc.assert(
       fc.property(setups, (setup) => {
         const operations = runOnce(workload, setupOf(setup), 200);
         const header = { nodes: ['n1', 'n2'], initial: null };
@@ -139,8 +139,8 @@ describe.for(Object.entries<Workload>(workloads))('%s', ([name, workload]) => {
     if (name !== 'session') expect(own(8, first)).not.toEqual(own(7, first));
   });
 
-  test('values are written once, and keys begin with the prefix', () => {
-    fc.assert(
+  test('values are written once, and keys begin with the prefix', async () => {
+    await fc.assert(
       fc.property(setups, (setup) => {
         const generator = workload.create(setupOf(setup));
         const planned = Array.from({ length: 300 }, (_, i) => generator.next(i % setup.clients));

@@ -62,8 +62,8 @@ describe('garbage', () => {
     { maxLength: 40, size: 'max' },
   );
 
-  test('passes at once and unchanged while nothing is armed', () => {
-    fc.assert(
+  test('passes at once and unchanged while nothing is armed', async () => {
+    await fc.assert(
       fc.property(inputs, (all) => {
         const talk = logIn(false);
         talk.sent.length = talk.received.length = 0;
@@ -77,8 +77,8 @@ describe('garbage', () => {
     );
   });
 
-  test('breaks no invariant while traps come and go', () => {
-    fc.assert(
+  test('breaks no invariant while traps come and go', async () => {
+    await fc.assert(
       fc.property(inputs, fc.array(fc.boolean(), { minLength: 1 }), (all, armed) => {
         const talk = logIn(armed.at(-1)!);
         for (const [at, [side, chunk]] of all.entries()) {
@@ -104,15 +104,15 @@ describe('garbage', () => {
       return [talk.outcome, await check.report()];
     };
     await fc.assert(
-      fc.asyncProperty(inputs, fc.integer({ min: 1, max: 9 }), async (all, size) => {
+      fc.property(inputs, fc.integer({ min: 1, max: 9 }), async (all, size) => {
         expect(await play(all, size)).toEqual(await play(all, Infinity));
       }),
       { numRuns: 200 },
     );
   });
 
-  test('has the same effect in any split while a trap is armed', () => {
-    fc.assert(
+  test('has the same effect in any split while a trap is armed', async () => {
+    await fc.assert(
       fc.property(inputs, fc.integer({ min: 1, max: 9 }), (all, size) => {
         const [whole, split] = [logIn(true), logIn(true)];
         for (const [side, chunk] of all) {

@@ -81,8 +81,8 @@ describe('garbage', () => {
     { maxLength: 30, size: 'max' },
   );
 
-  test('passes at once and unchanged while nothing is armed', () => {
-    fc.assert(
+  test('passes at once and unchanged while nothing is armed', async () => {
+    await fc.assert(
       fc.property(inputs, (all) => {
         const talk = logIn(false);
         for (const [side, bytes] of all) {
@@ -95,8 +95,8 @@ describe('garbage', () => {
     );
   });
 
-  test('breaks no invariant while traps come and go', () => {
-    fc.assert(
+  test('breaks no invariant while traps come and go', async () => {
+    await fc.assert(
       fc.property(inputs, fc.array(fc.boolean(), { minLength: 1 }), (all, armed) => {
         const talk = logIn();
         for (const [at, [side, bytes]] of all.entries()) {
@@ -108,8 +108,8 @@ describe('garbage', () => {
     );
   });
 
-  test('has the same effect in any split while a trap is armed', () => {
-    fc.assert(
+  test('has the same effect in any split while a trap is armed', async () => {
+    await fc.assert(
       fc.property(inputs, fc.integer({ min: 1, max: 9 }), (all, size) => {
         const [whole, split] = [logIn(), logIn()];
         for (const [side, bytes] of all) {
@@ -197,7 +197,7 @@ describe('the wording of a statement', () => {
     expect(JSON.stringify(word(sql))).not.toContain('s3cret');
   });
 
-  test('matches its own pattern, and has no control characters', () => {
+  test('matches its own pattern, and has no control characters', async () => {
     const unit = fc.constantFrom(
       ...Array.from(`'"(),*-=1 \n\u001B\u202Eä😀\\`),
       '$$',
@@ -208,7 +208,7 @@ describe('the wording of a statement', () => {
       'password',
       'x'.repeat(990),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 80, size: 'max' }), (sql) => {
         const { text, pattern } = word(sql);
         expect(matchesStatement(pattern, text)).toBe(true);

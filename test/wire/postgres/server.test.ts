@@ -90,7 +90,7 @@ describe.skipIf(!hasPostgres())('a conversation with a real server', () => {
           again.conversation[side](bytes.subarray(at, (at += sizes[turn++ % sizes.length]!)));
       expect(again.outcome).toEqual(armed.outcome);
     });
-    fc.assert(anySplit, { numRuns: 4, examples: [[[1]]] });
+    await fc.assert(anySplit, { numRuns: 4, examples: [[[1]]] });
   });
 
   test('random statements get the replies of a direct connection, while traps come and go', async () => {
@@ -116,7 +116,7 @@ describe.skipIf(!hasPostgres())('a conversation with a real server', () => {
       .array(request, { minLength: 1, maxLength: 3 })
       .map((all): Step => [join(...all), 'Z'.repeat(all.length)]);
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(pipeline, fc.nat(3))), async (plan) => {
+      fc.property(fc.array(fc.tuple(pipeline, fc.nat(3))), async (plan) => {
         const steps = plan.map(([step]) => step);
         const talk = new Talk();
         const { seen } = await play(steps, talk, (i) => plan[i]![1] > 0);

@@ -75,8 +75,8 @@ function play(
 }
 
 describe('however the bytes are split', () => {
-  test('it finds the same commits, and a trap stops all behind its own', () => {
-    fc.assert(
+  test('it finds the same commits, and a trap stops all behind its own', async () => {
+    await fc.assert(
       fc.property(anySteps, anySizes, fc.nat(4), (steps, sizes, trapped) => {
         const seen = Object.assign(new Transcript(), { trapped });
         play(seen, steps, sizes);
@@ -94,8 +94,8 @@ describe('however the bytes are split', () => {
     );
   });
 
-  test('without a trap, each byte passes at once', () => {
-    fc.assert(
+  test('without a trap, each byte passes at once', async () => {
+    await fc.assert(
       fc.property(anySteps, anySizes, (steps, sizes) => {
         const seen = Object.assign(new Transcript(), { wantsCommits: false });
         let hasHeld = false;
@@ -110,8 +110,8 @@ describe('however the bytes are split', () => {
     );
   });
 
-  test('traps may come and go at any moment', () => {
-    fc.assert(
+  test('traps may come and go at any moment', async () => {
+    await fc.assert(
       fc.property(anySteps, anySizes, fc.array(fc.boolean(), { minLength: 1 }), (steps, sizes, armed) => {
         const seen = new Transcript();
         play(seen, steps, sizes, (turn) => (seen.wantsCommits = armed[turn % armed.length]!));
@@ -125,14 +125,14 @@ describe('however the bytes are split', () => {
     );
   });
 
-  test('garbage never throws, and passes unchanged without a trap', () => {
+  test('garbage never throws, and passes unchanged without a trap', async () => {
     const known = episodes.flat().flatMap(({ request, reply }) => [request, reply]);
     const piece = fc.oneof(
       fc.constantFrom(...known),
       fc.constantFrom('*', '$', '\r\n', '-1', '"', '*99999999999\r\n', '$99999999999\r\n', 'EVAL\n'),
       fc.uint8Array().map((bytes) => Buffer.from(bytes).toString('latin1')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom('client', 'server'), piece), { size: 'medium' }),
         (pieces) => {

@@ -76,12 +76,12 @@ test('a transaction has its database and its writes, and no password', () => {
   ]);
 });
 
-test('each statement is short and printable, and matches its pattern', () => {
+test('each statement is short and printable, and matches its pattern', async () => {
   const bytes = fc
     .uint8Array({ maxLength: 300, size: 'max' })
     .map((some) => Buffer.from(some).toString('latin1'));
   const names = fc.constantFrom('SET', 'EVAL', 'EVALSHA', 'RL.SQL', 'BITOP', 'FCALL');
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.array(fc.oneof(fc.string(), bytes)), (name, args) => {
       const { statement, pattern } = commit([name, ...args])[0]!;
       expect([statement.length <= 400, hasControls(statement), matchesStatement(pattern, statement)]).toEqual(

@@ -97,7 +97,7 @@ export function speakResp(
     else fail(error);
   });
 
-  stream.on('data', (chunk) => {
+  stream.on('data', (chunk: Buffer) => {
     decoder.push(chunk);
     for (let next = decoder.next(); next !== null; next = decoder.next()) {
       if (next.type === 'fault') return end('lost', `an answer that is no RESP: ${next.detail}`);

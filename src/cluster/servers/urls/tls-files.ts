@@ -20,7 +20,7 @@ function readIdentity(certFile: Setting, keyFile: Setting, passphrase: string): 
   try {
     const key = createPrivateKey({ key: text, passphrase });
     if (new X509Certificate(cert).checkPrivateKey(key))
-      return { cert, key: key.export({ type: 'pkcs8', format: 'pem' }).toString() };
+      return { cert, key: key.export({ type: 'pkcs8', format: 'pem' }) };
   } catch (error) {
     why = text.includes('ENCRYPTED') ? 'sslpassword is missing or wrong' : (error as Error).message;
   }

@@ -50,7 +50,7 @@ export function viewKey(stored: StoredKey, rules: ConflictRules): KeyView {
 }
 
 function viewCollection(stored: StoredKey, type: CollectionType): KeyView {
-  const { pick = (all) => all, show } = collectionTypes[type];
+  const { pick = (all: readonly KeyVersion[]) => all, show } = collectionTypes[type];
   const sources = pick(versionsOfType(stored, type));
   return { values: [show(sources, stored)], sources };
 }

@@ -42,7 +42,7 @@ test('two texts of a view are a difference only within one version', () => {
   expect(against('18')).toMatchObject({ tables: [], doubt: expect.stringContaining('view v') });
 });
 
-test('a comparison of pages finds the same as one of all rows', () => {
+test('a comparison of pages finds the same as one of all rows', async () => {
   const cell = fc.constantFrom(1, 2, '1', null, { real: '1' });
   const rows = fc.array(fc.record({ id: fc.nat(30), a: cell, b: cell }), { size: 'medium' });
   const side = fc.record({
@@ -51,7 +51,7 @@ test('a comparison of pages finds the same as one of all rows', () => {
     deleted: fc.array(fc.nat(30)),
     added: rows.map((all) => all.slice(0, 3)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.tuple(side, side), (shared, sides) => {
       const tables = sides.map(({ columns, key, deleted, added }) => {
         const all = [...shared.filter((_, at) => !deleted.includes(at)), ...added];

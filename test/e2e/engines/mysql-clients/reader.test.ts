@@ -115,7 +115,7 @@ await describeEngines('a conversation with a real server of', (engine) => {
             again.conversation[side](bytes.subarray(at, (at += sizes[turn++ % sizes.length]!)));
         expect(again.outcome).toEqual(armed.outcome);
       });
-      fc.assert(anySplit, { numRuns: 2, examples: [[[1]]] });
+      await fc.assert(anySplit, { numRuns: 2, examples: [[[1]]] });
     }
   });
 
@@ -145,7 +145,7 @@ await describeEngines('a conversation with a real server of', (engine) => {
     const query = fc.array(text, { minLength: 1, maxLength: 4 }).map((all) => all.join(';'));
     const plans = fc.array(fc.tuple(fc.array(query, { minLength: 1, maxLength: 3 }), fc.nat(3)));
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans,
         fc.constantFrom(...Object.values(manners)),
         fc.boolean(),

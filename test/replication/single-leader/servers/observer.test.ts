@@ -7,9 +7,9 @@ import { describeEventDetails } from '../../../../src/model/event-sentences/desc
 import { follower, leader, observe, successor, type Probed } from './probes.ts';
 import { hasDoubtfulLeader } from '../../../../src/replication/single-leader/servers/observer.ts';
 
-test('a log contains a place exactly if the records before that place are its first records', () => {
+test('a log contains a place exactly if the records before that place are its first records', async () => {
   const forks = fc.array(fc.tuple(fc.nat(), fc.nat(12)), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(forks, fc.tuple(fc.nat(), fc.nat(12)), fc.tuple(fc.nat(), fc.nat(12)), (drawn, a, b) => {
       const logs = [Array.from({ length: 12 }, () => '0')];
       const lineage: Lineage[number][] = [

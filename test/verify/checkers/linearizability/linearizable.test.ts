@@ -202,9 +202,9 @@ describe('a second, slow implementation says the same', () => {
     ['locks', 'lock', { fs: { acquire: 1, release: 1 }, read: oneOf, events: 8 }],
   ];
 
-  test.for(shapes)('%s', ([, kind, shape]) => {
+  test.for(shapes)('%s', async ([, kind, shape]) => {
     const seen = { valid: 0, violated: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(smallHistories(shape), (history) => {
         const subject = subjectOf(history, { kind });
         const expected = someOrderExplains(subject, inRealTime) ? 'valid' : 'violated';
@@ -221,9 +221,9 @@ describe('a second, slow implementation says the same', () => {
   });
 });
 
-test('a search that has no time says so, and never guesses', () => {
+test('a search that has no time says so, and never guesses', async () => {
   const shape: Shape = { fs: { write: 1 }, processes: 8, events: 60, read: oneOf };
-  const [history] = fc.sample(smallHistories(shape), { numRuns: 1, seed: 1 });
+  const [history] = await fc.sample(smallHistories(shape), { numRuns: 1, seed: 1 });
   const finding = linearizable.check(subjectOf(history!), () => true);
   expect(finding).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('time budget') });
   expect(deadline(() => 0, 0)()).toBe(true);

@@ -11,9 +11,9 @@ import { fc } from '../../../support/property.ts';
 import { lanes } from '../lanes.ts';
 import { never } from '../session-suite.ts';
 
-test('a read is stale if it does not show the last write, even if its value is written again later', () => {
+test('a read is stale if it does not show the last write, even if its value is written again later', async () => {
   const step = fc.record({ isWrite: fc.boolean(), pick: fc.nat(20) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 25 }), (steps) => {
       const written: (number | null)[] = [null];
       let stale = 0;

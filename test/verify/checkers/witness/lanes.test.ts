@@ -17,7 +17,7 @@ alice/7:     |- read x → 1 -|
 `);
 });
 
-test('drawn and read again, who ended before whom is the same', () => {
+test('drawn and read again, who ended before whom is the same', async () => {
   const shape = {
     fs: { read: 3, write: 3, cas: 1 },
     keys: ['x', 'y'],
@@ -26,7 +26,7 @@ test('drawn and read again, who ended before whom is the same', () => {
     events: 20,
     read: oneOf,
   };
-  fc.assert(
+  await fc.assert(
     fc.property(smallHistories(shape), ({ operations }) => {
       const drawn = lanes({ 0: drawLanes(operations).join('\n') } as never);
       expect(

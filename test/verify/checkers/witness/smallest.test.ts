@@ -71,14 +71,14 @@ const shapes: readonly (readonly [SubjectKind, Shape])[] = [
   ['set', { ...list, fs: { read: 4, add: 3 } }],
 ];
 
-function violations(
+async function violations(
   [kind, shape]: (typeof shapes)[number],
   checker: Checker,
   onViolated: (witness: readonly Operation[], all: readonly Operation[]) => void,
   numRuns: number,
-): number {
+): Promise<number> {
   let count = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(smallHistories(shape), (history) => {
       const finding = judgeHistory(checker, subjectOf(history, { kind }), never);
       if (finding.verdict !== 'violated') return;
@@ -94,11 +94,11 @@ function violations(
 
 test.for(
   checkers.filter((checker) => checker.isSmall !== true).map((checker) => [checker.name, checker] as const),
-)('%s: what is shown breaks the claim by itself', ([, checker]) => {
+)('%s: what is shown breaks the claim by itself', async ([, checker]) => {
   for (const shape of shapes) {
     const [kind] = shape;
     if (reasonNotApplicable(checker, historyOf([], kind)) !== null) continue;
-    violations(
+    await violations(
       shape,
       checker,
       (witness) => {
