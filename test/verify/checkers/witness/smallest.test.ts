@@ -153,13 +153,13 @@ function adds(count: number): readonly string[] {
 test.for([
   ['linearizable', inRealTime],
   ['sequential', inSession],
-] as const)('%s: no fewer operations are as impossible, by trying every order', ([name, before]) => {
+] as const)('%s: no fewer operations are as impossible, by trying every order', async ([name, before]) => {
   const checker = checkers.find((one) => one.name === name)!;
   const impossible = (some: readonly Operation[], kind: SubjectKind): boolean =>
     !someOrderExplains(historyOf(some, kind), before);
-  const count = shapes.map((shape) => {
+  for (const shape of shapes) {
     const [kind] = shape;
-    return violations(
+    const count = await violations(
       shape,
       checker,
       (witness, all) => {
@@ -181,6 +181,6 @@ test.for([
       },
       200,
     );
-  });
-  expect(Math.min(...count)).toBeGreaterThan(10);
+    expect(count).toBeGreaterThan(10);
+  }
 });
