@@ -37,7 +37,7 @@ export async function waitForSilentNodes(
   });
 }
 
-/** The silent writers, if no node that answers takes writes instead. */
+/** The silent nodes that may take writes, such as a busy leader. Empty if each shard has a writer that answers. */
 export function listSilentSoleWriters(snapshot: Snapshot): readonly NodeView[] {
   const hasWriters = snapshot.health.shards.every(({ writers }) => writers.length > 0);
   return hasWriters ? [] : listSilentWriters(snapshot);

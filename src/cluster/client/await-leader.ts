@@ -8,6 +8,7 @@ const longestPauseMs = 200;
 const shortestAttemptMs = 100;
 
 export interface Attempt {
+  /** The deadline of all attempts together, on the clock of `performance.now`. */
   readonly end: number;
   /** Later attempts ask the nodes for the leader, because the snapshot may still show the one that has failed. */
   readonly isFirst: boolean;
@@ -23,6 +24,7 @@ export async function awaitLeader<T>(
   end: number,
   attempt: (state: Attempt) => Promise<T>,
 ): Promise<T> {
+  // The mode's rules for a failover: which errors clients get during one, and whether one can happen now.
   const succession = cluster.kind.rules.leader?.succession;
   let pauseMs = firstPauseMs;
   const tryOnce = async (round: number): Promise<{ readonly result: T } | null> => {

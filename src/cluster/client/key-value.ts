@@ -7,10 +7,6 @@
  *     n1 refuses, and names n2 as the leader    the write goes to n2
  *     n1 cannot be reached                      the client asks all nodes for the leader, and writes there
  *     n1 gets the write, and does not answer    an error with an unknown outcome, and no retry: it could write twice
- *
- * A writer is a node that takes writes, and a silent node runs, but has missed its probe. An exchange is one request with
- * its response, or with the reason why there is none. `rules.leader` is null unless the mode has a single leader, and
- * `rules.regional` is present if it has one for each region. `end` is a deadline on the clock of `performance.now`.
  */
 import { formatDuration } from '../../lib/duration.ts';
 import type { ClientEndpoint } from '../../model/link-endpoint.ts';
@@ -78,6 +74,7 @@ export class KeyValueClient {
   readonly #cluster: ClusterConnection;
   /** The client's end of the proxy's links, which depends on its region. */
   readonly #endpoint: ClientEndpoint;
+  /** `leader` is null unless the mode has a single leader. `regional` is present if it has one for each region. */
   readonly #rules: ClientRules;
   /** It connects as a user's program does, so the faults that break commits (traps) apply to it. */
   readonly #asApp: boolean;
@@ -116,6 +113,7 @@ export class KeyValueClient {
     return awaitLeader(this.#cluster, end, (attempt) => this.#read(op, options, attempt));
   }
 
+  /** One attempt, which may try several nodes. `end` is its deadline, on the clock of `performance.now`. */
   async #write(op: WriteOp, options: WriteOptions, { end, isFirst }: Attempt): Promise<Answered> {
     const { at, withinMs, parts } = options;
     const shard = this.#shardOf(op);
@@ -124,7 +122,8 @@ export class KeyValueClient {
     const home = this.#rules.regional?.findHomeNodes(recent, keysOf(op)[0]!) ?? [];
     const snapshot = at === null ? await this.#awaitWriter(recent, shard, end, home) : recent;
 
-    // A later attempt skips the writers of the snapshot, which may still show the leader that has failed.
+    // Writers are the nodes that take writes, according to the snapshot. A later attempt skips them, because the
+    // snapshot may still show the leader that has failed.
     const preferred = home.length > 0 ? home : options.near;
     const writers = isFirst ? this.#listWriters(snapshot, preferred) : [];
     const untried = at === null ? writers : [await this.#targetOf(at, snapshot)];
@@ -141,7 +140,8 @@ export class KeyValueClient {
       if (performance.now() >= end - 1) throw refusal ?? this.#outOfTimeError(shard, withinMs, target);
       if (target === null || hops > maxHops) throw refusal ?? this.#noNodeError(shard);
 
-      // There is no preflight (`RL.WHO`). It would make every silence definite, and hide that a write can happen after its timeout.
+      // The write is sent without first checking that the node answers. Such a check would turn a silent node into a
+      // definite failure, and so hide from the user that a write can still happen after its timeout.
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
 
@@ -170,7 +170,8 @@ export class KeyValueClient {
 
     let failure: ReplabError | null = null;
     for await (const target of targets) {
-      // The search can find the very node that has just refused, perhaps after a long wait. So there is no newer leader.
+      // If the search for a leader finds the node that has just refused, there is no newer leader. That node is not
+      // asked again, because its refusal may have come after a long wait.
       const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error'].includes(failure?.code ?? '');
       if (isFinal && failure?.facts['node'] === target.node) break;
 
@@ -193,7 +194,7 @@ export class KeyValueClient {
     if (found !== null) yield found;
   }
 
-  /** Waits while the only possible writers, or those in `home`, are silent. Returns the snapshot to go on with. */
+  /** Waits while the only possible writers, or those in `home`, run but miss their probes. Returns a snapshot. */
   async #awaitWriter(
     seen: Snapshot,
     shard: number,
@@ -255,7 +256,7 @@ export class KeyValueClient {
     throw new ReplabError('node-down', { cluster: this.#cluster.name, node, state });
   }
 
-  /** Sends one request, on the open connection to the node if there is one. */
+  /** Sends one request, on an open connection if there is one. Returns the response, or why there is none. */
   async #ask(target: ClientTarget, op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
     const { address } = target;
     const end = performance.now() + withinMs;

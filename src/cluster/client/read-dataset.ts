@@ -50,7 +50,7 @@ export async function readDataset(
     : { ...data, readAtMs };
 }
 
-/** Turns the loss of a node into the reason for unread data, because a program may kill or pause the leader itself. */
+/** Returns a reason, and no error, if the node is gone, because the user's program may kill or pause the leader. */
 async function readOrExplain(read: () => Promise<StoredData | string>): Promise<StoredData | string> {
   try {
     return await read();
@@ -62,6 +62,7 @@ async function readOrExplain(read: () => Promise<StoredData | string>): Promise<
   }
 }
 
+/** The node that takes the writes of the shard. Throws `no-leader`. */
 export function requireWriter({ cluster, nodes, health }: Snapshot, shard = 0): NodeView {
   const view = nodes.find(({ id }) => id === health.shards[shard]!.writers[0]);
   if (view === undefined) throw new ReplabError('no-leader', { cluster });

@@ -109,7 +109,7 @@ export async function snapshotToSelect(
   return snapshot;
 }
 
-/** The silent nodes that are still worth the wait. */
+/** The silent nodes that the selector `name` still waits for. If it has no match yet, these are all that may match. */
 function listAwaited(name: string, snapshot: Snapshot, waitedMs: number): readonly NodeView[] {
   const silent = listSilentCandidates(name, snapshot);
   const [, role = name.slice(1), which] = oneOfRole.exec(name) ?? [];
@@ -118,13 +118,13 @@ function listAwaited(name: string, snapshot: Snapshot, waitedMs: number): readon
   const hasMatch = snapshot.health.shards.every(({ roles }) => roles[neededRole]?.[index] !== undefined);
   if (!hasMatch) return silent;
 
-  // A node with a slow disk may never answer under load. The selector has a match without it, so the wait for it is short.
+  // The selector has a match already, so it waits only briefly for a node with a slow disk, which may never answer.
   return silent.filter((node) => !isGivenUp(node, snapshot, { waitedMs, wouldFail: false }));
 }
 
 /** The selectors that depend only on which nodes take writes. */
 const ofWriters = /^@(leaders?|minority|majority)$/;
-/** `@minority` is the leader's side. These two always match some nodes, but the right ones only if the leader is known. */
+/** `@minority` is the leader's side of a partition. Both match the right nodes only if the leader is known. */
 const ofSides = /^@(minority|majority)$/;
 
 /** The silent nodes that the selector may match once they answer. */
@@ -249,6 +249,7 @@ function splitShard(word: string): { readonly name: string; readonly shard: numb
   return { name, shard: Number(shard) };
 }
 
+/** The function that finds the nodes of a selector without its shard; undefined if the word is no selector. */
 function pickOf(word: string): PickNodes | undefined {
   const [, region] = ofRegion.exec(word) ?? [];
   if (region !== undefined) return (snapshot) => listNodesInRegion(region, snapshot);

@@ -8,11 +8,7 @@
  *     put x 2        the leader n1 answers with the position 1@n1/4: entry 4, written in epoch 1 of the leader n1
  *     get x at n3    n3 is at 1@n1/3, and has x = 1. The read waits there for a second, and then moves on to a node with x = 2
  *
- * Without the guarantee, n3 returns 1 at once. Monotonic reads send the positions of earlier reads instead. Monotonic writes
- * and writes-follow-reads put the same two conditions on writes.
- *
- * A failover can lose a write that the session has seen. The next operation that needs it reports the loss, and goes on
- * without it. In modes without a common log, a context (the version vector of one key) takes the place of positions.
+ * Without the guarantee, n3 returns 1 at once.
  */
 import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { longestRoundTripMs } from '../../model/regions.ts';
@@ -70,7 +66,10 @@ const defaultWaitMs = 1000;
 /** If a node is silent for this time plus the round trip, a read goes on to another node, if there is one. */
 const silentReadMs = 1000;
 
-/** Runs the operations of one user, one after another. */
+/**
+ * Runs the operations of one user, one after another. In modes without a common log, a context (the version vector of
+ * one key) takes the place of positions.
+ */
 export class Session {
   /** The name of the user; null for an anonymous session. */
   readonly as: string | null;
@@ -246,7 +245,8 @@ export class Session {
 
   /**
    * The core of the guarantees. Calls `ask` with the positions that the node's log must contain, and remembers the position
-   * of the answer. If the cluster has lost some of them, the session forgets those, asks again, and lists them in `lost`.
+   * of the answer. If a failover has lost some of them, the session forgets those, asks again, and reports them in
+   * `lost`.
    */
   async #runAfterSeen(
     of: 'read' | 'write',
@@ -282,7 +282,10 @@ export class Session {
     this.#count({ losses: 1 });
   }
 
-  /** Which positions the guarantees demand for an operation: those that the user `wrote`, has `read`, both or none. */
+  /**
+   * Which positions an operation must come after. Read-your-writes sends those that the user `wrote` with each read,
+   * and monotonic reads those that the user has `read`. Monotonic writes and writes-follow-reads do so with each write.
+   */
   #kindsFor(of: 'read' | 'write'): readonly SeenKind[] {
     return kindsFor(of, this.#options.guarantees ?? []);
   }

@@ -10,13 +10,16 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 const briefWaitMs = 3000;
 
 export interface SlowedWait {
-  /** How long the command has waited beyond its own time, such as `--within`. Under load, a late answer resets `busyMs`. */
+  /**
+   * How long the command has waited for the node, beyond a time of its own such as `--within`. The node's `busyMs` (how
+   * long it has not answered) is not enough, because under load each late answer resets that.
+   */
   readonly waitedMs: number;
   /** Without the node, the command would fail. */
   readonly wouldFail: boolean;
 }
 
-/** Whether a silent node is slowed, and has had its time. */
+/** Whether to stop waiting for a node that misses its probes: it has a slow disk, and its time is over. */
 export function isGivenUp(node: NodeView, snapshot: Snapshot, { waitedMs, wouldFail }: SlowedWait): boolean {
   const commitMs = findSlowdownMs(node, snapshot);
   if (commitMs === null) return false;

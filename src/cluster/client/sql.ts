@@ -29,7 +29,7 @@ export function summarizeSql({ statements, warnings }: SqlResult): SqlAnswer {
     columns = [],
     rows = [],
     more = false,
-  } = statements.findLast((one) => one.columns.length > 0) ?? {};
+  } = statements.findLast((statement) => statement.columns.length > 0) ?? {};
   return {
     columns,
     rows: rows.map((values) => nameValues(columns, values)),
@@ -53,7 +53,7 @@ export function parseSqlText(sql: string, params: unknown): SqlText {
   );
 }
 
-/** JavaScript has already rounded a whole number beyond 2^53. */
+/** Refuses a whole number beyond 2^53, because JavaScript may have rounded it when the JSON was parsed. */
 function isExactValue(value: unknown): value is ColumnValue {
   return isColumnValue(value) && Number.isInteger(value) === Number.isSafeInteger(value);
 }

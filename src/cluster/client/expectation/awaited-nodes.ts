@@ -2,6 +2,7 @@
  * A silent node runs, but has missed its probe. Its fields in a snapshot are null, and that can make an `expect` true or false:
  * `$count(nodes[behind > 0]) = 0` overlooks a silent follower. So a verdict waits for the silent nodes that could change it.
  *
+ *     expression                            the silent nodes that it waits for
  *     $count(nodes[state="running"]) = 3    none: the supervisor knows the processes
  *     nodes[id="n2"].keys = 7               n2
  *     nodes[id="n2"].behind = 0             n2, and the leader that it is measured against

@@ -1,6 +1,6 @@
 /**
- * A static type checker for the JSONata expressions of `replab expect`. A *shape* is a type as data; a list has that of its
- * elements.
+ * A static type checker for the JSONata expressions of `replab expect`. A *shape* describes a type, such as an object
+ * with the fields `id` and `state`. A list has the shape of its elements.
  *
  * JSONata gives "nothing" for a field that does not exist, so `$count(nodes[behnd > 0]) = 0` would be true in spite of its
  * typo. This check follows every path through the shape of the input, and throws: there is no field "behnd". It also refuses
@@ -113,6 +113,7 @@ function fieldOf(shape: ValueShape, name: string): ValueShape {
     case 'object': {
       const field = Object.hasOwn(shape.fields, name) ? shape.fields[name] : undefined;
       if (field !== undefined) return field;
+      // `last` is the result of the previous command. A user who writes `value` may mean `last.value`.
       const last = shape.fields['last'];
       const isOfLast = last?.kind === 'object' && Object.hasOwn(last.fields, name);
       const advice = isOfLast
@@ -234,6 +235,7 @@ function unknownFunction({ procedure }: Node): ExpressionError {
 function inferLambda(name: string, lambda: Node, args: readonly ValueShape[], scope: Scope): ValueShape {
   const element = args[0] ?? unknownShape;
   const second = name === 'sort' ? element : scalar('number');
+  // `$reduce` passes its accumulator before these.
   const shapes =
     name === 'reduce' ? [args[1] ?? element, element, scalar('number'), element] : [element, second, element];
   let { variables } = scope;

@@ -1,3 +1,7 @@
+/**
+ * Evaluates a JSONata syntax tree, or a part of it, under a time limit. The expression comes from the user, and may
+ * never end: it can recurse, or use a regular expression such as `/(a+)+$/`.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import jsonata from 'jsonata';
 import { computeWithin } from '../../os/time-limit.ts';
@@ -6,11 +10,12 @@ import { describeJsonataError, type Node } from './ast.ts';
 /** This limit is longer than any judgement takes. It ends an expression that calls itself for ever. */
 const evaluationMs = 5000;
 
-/** JSONata checks its limit only between steps, and one match can backtrack for years. */
+/** A regular expression with a time limit. JSONata checks its own limit only between steps, not during a match. */
 class LimitedRegExp extends RegExp {
   override exec(text: string): RegExpExecArray | null {
-    // `computeWithin` costs more than a usual match, so a match with a low bound on its steps runs without it.
-    // Unless a group repeats, each quantifier or `|` multiplies the steps by at most the length of the text.
+    // Enforcing the limit costs more than a usual match, so a match that cannot backtrack much runs without it.
+    // `steps` bounds the backtracking: each quantifier or `|` multiplies it by at most the length of the text.
+    // A repeated group, as in `(a+)+`, has no such bound.
     const steps = /\)[*+{]/.test(this.source)
       ? Infinity
       : (text.length + 2) ** this.source.split(/[*+?{|]/).length;

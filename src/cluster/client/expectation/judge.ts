@@ -91,7 +91,7 @@ function openBlock(part: Part, source: string): Part | null {
   const expressions = part.node.expressions ?? [];
   const last = expressions.at(-1);
   const binds = expressions.slice(0, -1);
-  if (last === undefined || binds.some((one) => one.type !== 'bind')) return null;
+  if (last === undefined || binds.some((expression) => expression.type !== 'bind')) return null;
   const range = insideParentheses(part, source);
   const separator = binds.length === 0 ? -1 : source.slice(range.from, range.to).lastIndexOf(';');
   return {

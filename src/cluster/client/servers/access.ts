@@ -75,7 +75,7 @@ function revealUrl(
   if (engine.nameHost !== undefined)
     return { url: `${engine.schemes[0]}://${host}:${port}`, httpHost: engine.nameHost(password!) };
 
-  // Once the user has the password, replab can no longer assume that it is the only client.
+  // With the password, any program can write. So checkers may no longer assume that a history has all writes.
   endClientFact(cluster.dir, 'password-is-secret');
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;

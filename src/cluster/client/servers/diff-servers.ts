@@ -39,7 +39,8 @@ export async function diffServers(
     // A write in progress can look like a divergence, so a divergence must show twice.
     if (diff.nodes.some(({ state }) => state === 'diverged')) diff = await diffNow();
 
-    // A log also grows without writes, as by the pings of Redis. A node that was read just before that only looks behind.
+    // A log also grows without writes, as by the pings of Redis. If that happens between the reads of a node and of
+    // the reference, the node looks behind although the snapshot shows it caught up. Another try may avoid that.
     const mayOnlyLookBehind = diff.nodes.some(({ node, state }) => state === 'behind' && wasCaughtUp(node));
     const tookMs = leftBeforeMs - reader.leftMs;
     const hasTime = reader.leftMs > 2 * tookMs;
@@ -61,7 +62,7 @@ async function diffOnce(
         ? (b.point?.offset ?? 0) - (a.point?.offset ?? 0)
         : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
     compare: (reference, server) => compare(rules, snapshot, reference, server, limit),
-    // A key that a server hides is not among the differences, and would pass for equal.
+    // No sample of keys if some key could not be read: it is not among the differences, and would pass for equal.
     listPairs: ({ pairs }, all) =>
       all.some(({ unread }) => unread?.some(({ keys }) => keys !== undefined)) ? [] : pairs,
     describe({ view, point, summedAt, pairs, tables, scope, skipped }, leads, nodes) {
@@ -105,7 +106,8 @@ function compare(
   const errant = server !== reference && 'errant' in server.view ? String(server.view.errant) : null;
   const logs = errant === null ? points?.compare(snapshot, reference.point, server.point) : 'forked';
 
-  // Decide what a difference in the data would mean. A leader hides a `pending` commit, although its log has it.
+  // Decide whether a difference in the data would mean divergence or lag. A `pending` commit still waits for replicas:
+  // the leader's log has it, but reads there do not show it yet. Digests are the supervisor's checksums of the data.
   const isAtSamePlace =
     logs === 'same' && reference.isStill && server.isStill && (reference.view.pending ?? 0) === 0;
   const digestsDiffer =

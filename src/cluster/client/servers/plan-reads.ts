@@ -103,7 +103,7 @@ async function sumTables(
     });
     return hasAnswered ? [...summed.values()] : null;
   };
-  const answers = (await Promise.all(servers.map(sumServer))).filter((one) => one !== null);
+  const answers = (await Promise.all(servers.map(sumServer))).filter((tables) => tables !== null);
   return new Map(
     [...Map.groupBy(answers.flat(), ({ table }) => table.id)].filter(
       ([, copies]) =>

@@ -20,7 +20,10 @@ export interface PointRules {
     end: LogPoint,
     after: readonly Position[],
   ): Promise<Extract<Outcome, { readonly type: 'refused' }> | null>;
-  /** `forked`: the log that ends at `other` has entries that the log that ends at `end` will never get. */
+  /**
+   * Compares two logs by their ends. `forked`: the log of `other` has entries that the log of `end` will never get.
+   * `unrelated`: they share no known branch. The result `other`: one is only behind, or an end is unknown.
+   */
   compare(
     snapshot: Snapshot,
     end: LogPoint | null,

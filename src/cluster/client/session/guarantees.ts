@@ -39,10 +39,10 @@ export function keptGuarantees(
   asMuchAsPossible = false,
 ): readonly Guarantee[] {
   const { whyNotKept } = kind.rules;
-  const kept = asked.filter((one) => whyNotKept(one, spec.options) === null);
-  const broken = asked.find((one) => !kept.includes(one));
+  const kept = asked.filter((guarantee) => whyNotKept(guarantee, spec.options) === null);
+  const broken = asked.find((guarantee) => !kept.includes(guarantee));
   if (broken === undefined || asMuchAsPossible) return kept;
-  const possible = names.filter((one) => whyNotKept(one, spec.options) === null);
+  const possible = names.filter((guarantee) => whyNotKept(guarantee, spec.options) === null);
   const others = possible.length === 0 ? '' : `. It can promise ${possible.join(' and ')}`;
   const detail = `This cluster cannot promise ${broken}: ${whyNotKept(broken, spec.options)}${others}`;
   throw new ReplabError('unsupported', { cluster, detail, advice: 'Leave out `--guarantee`.' });
@@ -50,7 +50,7 @@ export function keptGuarantees(
 
 function guaranteesOf(word: string): readonly Guarantee[] {
   if (Object.hasOwn(shorthands, word)) return shorthands[word]!;
-  const name = names.find((one) => one === word);
+  const name = names.find((guarantee) => guarantee === word);
   if (name !== undefined) return [name];
   throw new ReplabError('usage', {
     message: `${JSON.stringify(word)} is not a guarantee; the guarantees are: ${guaranteeWords.join(', ')}.`,

@@ -2,8 +2,8 @@
  * Keeps a user's session between commands. `replab put x 1 --as alice` and `replab get x --as alice` are two processes, so the
  * first saves the positions that Alice has seen in a file in the cluster's directory, and the second continues from there.
  *
- * A session does one thing at a time, so a command locks the file. It is a lock of the kernel, which ends with its holder and
- * is never stale. A rename replaces the file, which has the mode 0600.
+ * A session does one thing at a time, so a command holds a lock file for the user. The kernel releases that lock when
+ * its holder ends, so it is never stale. The session's file has the mode 0600, and is replaced atomically by a rename.
  */
 import { lstatSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import * as v from 'valibot';
@@ -69,7 +69,8 @@ const pollMs = 15;
  */
 export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> {
   const { as } = options;
-  // The incarnation (which data the cluster has) is fixed here: after a concurrent `reset`, the saved positions must not count.
+  // A `reset` gives the cluster a new incarnation. The positions are saved under the incarnation of this moment, so
+  // that they no longer count if a `reset` happens during the command.
   const incarnation = options.cluster.incarnation();
   const cluster = { ...options.cluster, incarnation: () => incarnation };
   const dir = paths.sessions(cluster.dir);

@@ -69,6 +69,7 @@ export async function readInOrder(
       return await askAndWait(node, { tryMs, restMs }, options);
     } catch (error) {
       if (!(error instanceof ReplabError) || error.code === 'sql-time-limit') throw error;
+      // Any other error ends the read if it comes from the first node. After a later node, the search goes on.
       if (!errorsToMoveOn.includes(error.code) && failures.length === 0) throw error;
       failures.push(error);
       if (node !== 'leader') options.moved.push({ node, why: error.code });
@@ -91,11 +92,13 @@ function keepOnlyLeader(untried: (NodeId | 'leader')[]): void {
 }
 
 interface Times {
+  /** The limit for the first request to this node. */
   readonly tryMs: number;
+  /** What is left of the limit for the whole read. */
   readonly restMs: number;
 }
 
-/** Asks once without a wait first, so that it is known whether the read had to wait. */
+/** Asks one node, and waits there only if it lags. That takes two requests, so that `waited` lists only real waits. */
 async function askAndWait(
   node: NodeId | 'leader',
   { tryMs, restMs }: Times,

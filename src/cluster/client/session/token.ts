@@ -163,6 +163,7 @@ export function mergeContexts(a: Contexts, b: Contexts): Contexts {
   return merged;
 }
 
+/** The JSON form of what a session has seen. `seenIn` and `contextsIn` parse it again. */
 export function tokenOf(
   { name, spec, incarnation }: TokenCluster,
   { wrote, read }: SeenPositions,
@@ -184,10 +185,10 @@ export function tokenOf(
   };
 }
 
-/** `seenIn` checks the content of the shards, because its messages quote the wrong position. */
+/** The content of the shards is left to `seenIn`, whose error messages can quote a malformed position. */
 const tokenOutline = v.object({ cluster: v.string(), mode: v.string(), shards: jsonRecord(v.object({})) });
 
-/** Parses a token from any source. Throws `bad-token`, which says what is wrong with the text. */
+/** Parses a token. Throws `bad-token`, which says what is wrong with the text. `source` names the token in errors. */
 export function parseToken(text: string, source: string): SessionToken {
   let value: unknown;
   try {
@@ -231,8 +232,9 @@ export function refuseForeignToken(token: SessionToken, cluster: TokenCluster): 
 }
 
 /**
- * A token without `life` belongs to the data that release 0.1.0 has made. In any other cluster a program has built it, and it
- * counts like a position that the user types.
+ * False if the token is from before a `reset` or a fresh `up`. A token without `life` does not say that. If release
+ * 0.1.0 created the cluster, such a token belongs to the data of that time. In any other cluster, a program has built
+ * the token, and it is trusted like a position that the user types.
  */
 export function isOfPresentData(token: SessionToken, cluster: TokenCluster): boolean {
   const incarnation = token.life ?? cluster.unnamedIncarnation;
