@@ -1,6 +1,6 @@
 /**
- * Parts for the schemas of stored and received JSON. Readers go on with the value that they have checked, and not with
- * the output of valibot, which lacks the fields that another release has written.
+ * Parts for the valibot schemas of stored and received JSON. Callers use a schema only to check a value, and keep that
+ * value: valibot's output would drop unknown fields, such as those that another release has written.
  */
 import * as v from 'valibot';
 
@@ -19,7 +19,7 @@ export const jsonObject = v.custom<Readonly<Record<string, unknown>>>(
 export function jsonRecord(schema: v.GenericSchema): v.GenericSchema {
   return v.pipe(
     jsonObject,
-    v.check((record) => Object.values(record).every((one) => v.is(schema, one))),
+    v.check((record) => Object.values(record).every((value) => v.is(schema, value))),
   );
 }
 

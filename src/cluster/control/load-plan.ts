@@ -40,7 +40,7 @@ export interface LoadPlan {
   readonly min: number;
 }
 
-/** The sizes leave room for the final reads below the largest history that `check` reads. */
+/** A load ends at these limits. Its history must then still fit the size limit of `check`, with the final reads. */
 export const loadLimits = {
   /** All operations stay in memory until the end, when they are checked. */
   operations: 1_000_000,

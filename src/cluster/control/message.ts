@@ -166,7 +166,7 @@ export interface Methods {
     };
     item: { readonly progress: string };
   };
-  /** `stale`: the living nodes whose Sentinel does not name the leader. `canLearn`: waiting helps one of them. */
+  /** For Redis. `stale`: the live nodes whose Sentinel does not name the leader. `canLearn`: waiting helps one. */
   sentinels: {
     params: Record<string, never>;
     result: { readonly stale: readonly NodeId[]; readonly canLearn: boolean };
@@ -301,7 +301,10 @@ export interface Methods {
     result: Changed & { readonly id: string };
     item: never;
   };
-  /** Saves what the failovers of a real engine have dropped so far: see `drop-files.ts`. `unsaved`: the disk refused these. */
+  /**
+   * Saves the committed rows that the failovers of a real engine have lost so far: see `drop-files.ts`. `unsaved` has
+   * those that could not be written to disk.
+   */
   drops: {
     params: Record<string, never>;
     result: { readonly unsaved: readonly FailoverDrop[] };
@@ -312,7 +315,7 @@ export interface Methods {
   /** Sets the rule of the proxy's gate, which holds back a program's queries during a drill. Null turns it off. */
   gate: { params: { readonly rule: GateRule | null }; result: Record<string, never>; item: never };
   'gate-view': { params: Record<string, never>; result: GateView; item: never };
-  /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */
+  /** Begins or ends a trace of users' programs. Their connections wait for the caller to fetch all its pages. */
   trace: { params: { readonly isOn: boolean }; result: Record<string, never>; item: never };
   'trace-next': { params: Record<string, never>; result: TracePage; item: never };
   'trace-view': { params: Record<string, never>; result: TraceProgress; item: never };

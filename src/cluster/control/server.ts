@@ -148,7 +148,7 @@ class Connection {
       this.#send({ id, result });
     } catch (error) {
       const failure = toReplabError(error);
-      // The client gets only the line of a bug, so the log gets its stack.
+      // Of a bug, the client gets only the source line, so the supervisor's log gets the whole stack.
       if (failure.code === 'internal' && !signal.aborted) console.error(error);
       this.#send(errorReply(id, failure));
     }

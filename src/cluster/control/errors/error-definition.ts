@@ -75,7 +75,7 @@ function quote(advice: Advice): string {
   return `\`${formatAdvice(advice)}\``;
 }
 
-/** One solution in several steps, which begins with the remedy if one is known. */
+/** Joins commands as "`a`, then `b`". The command that ends the cause comes first, if one is known. */
 export function afterRemedy(facts: DefinitionFacts<'remedy'>, ...steps: readonly string[]): string {
   return [remedy(facts), ...steps].filter((step) => step !== null).join(', then ');
 }
@@ -121,8 +121,8 @@ export function endCause(
 }
 
 /**
- * The advice to use another kind of cluster. The new one takes the name of the old one: beside it, the command that
- * failed would next fail for lack of `-c`. `kind` is a noun, such as `a cluster with regions`.
+ * The advice to replace the cluster by another `kind`, a noun such as `a cluster with regions`. It does not advise a
+ * second cluster, because the failed command would then fail again, for lack of `-c`.
  */
 export function replaceCluster(facts: DefinitionFacts, kind: string, flags: Advice['flags'] = {}): string {
   const { cluster = null } = facts;
@@ -151,6 +151,7 @@ export function whetherDone({ command, look: check, goesOn }: DefinitionFacts<Ab
     : `A command that changes something ${maybe}`;
 }
 
+/** The fix that goes with `whetherDone`. */
 export function adviseEffectCheck({ command, look: check }: DefinitionFacts<'command' | 'look'>): string {
   if (typeof check === 'string') return `Check before you repeat it: \`${check}\`.`;
   return command === undefined ? 'Run it again if you need it.' : 'Check what it did before you repeat it.';
@@ -179,6 +180,7 @@ export function whereWritten(f: DefinitionFacts<'holders' | 'copies' | 'at' | 'b
   return `The leader has it${f.at ? ` at ${f.at}` : ''}, on ${copies} ${copies === 1 ? 'replica' : 'replicas'}: this is not enough for the setting \`sync\`${f.because ? `. ${f.because}` : ''}.`;
 }
 
+/** Warns that a failover can lose an under-replicated write. Empty if the response names the nodes that have it. */
 export function riskOfLoss({ holders, copies }: DefinitionFacts<'holders' | 'copies'>): string {
   if (typeof holders === 'string') return '';
   if (typeof copies !== 'number')

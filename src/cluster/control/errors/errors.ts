@@ -31,7 +31,7 @@ interface ErrorWith<Code extends ErrorCode> extends Error {
   readonly code: Code;
   /** True: the operation certainly did not happen, and will not happen later. */
   readonly definite: boolean;
-  /** The facts in their released form, which has only scalars. */
+  /** The facts in the stable form that JSON and the library show, which has only scalars. */
   readonly facts: PublishedFacts<FactsOf<Code>>;
   /** The facts as they were thrown. Use these to make another error from this one. */
   readonly given: ErrorFacts<FactsOf<Code>>;
@@ -73,7 +73,10 @@ export const ReplabError = class extends Error {
   }
 } as unknown as ErrorClass;
 
-/** An error from another process already has its line. An abort, as when a client leaves the supervisor, is no crash. */
+/**
+ * Adds the source line of a bug as `thrownAt`, unless the error comes from another process and has one. An abort, as
+ * when a client leaves the supervisor, is no bug and gets no line.
+ */
 function withThrowingLine(facts: ErrorFacts<'thrownAt'>, options: ErrorOptions): ErrorFacts<'thrownAt'> {
   if (options.cause instanceof Error && options.cause.name === 'AbortError') return facts;
   return { ...facts, thrownAt: facts.thrownAt ?? findThrowingLine(new Error('here', options)) };
@@ -184,7 +187,8 @@ export function toReplabError(error: unknown): ReplabError {
 export class PortShortage extends Error {}
 
 export function isPortShortage(error: unknown): boolean {
-  // From the proxy or a node, only the error's message arrives. If that names no port, any free one would have done.
+  // From the proxy or a node, only the error's message arrives. If it names no port, the caller asked for any free
+  // port, and there was none.
   const ofListen = /listen EADDR(?:INUSE|NOTAVAIL): [a-z ]+ 127\.0\.0\.1(?!:)/;
   return error instanceof PortShortage || ofListen.test(messageOf(error));
 }

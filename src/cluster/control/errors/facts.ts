@@ -37,22 +37,25 @@ export type RequestFact = 'key' | 'sql' | 'reads' | 'state' | 'database' | 'prog
 /** The facts as they are thrown. */
 export type ErrorFacts<Name extends string = never> = { readonly [N in Name | CommonFact]?: Value<N> };
 
-/** The facts as a definition's texts get them. Each name is required, so a text can call only helpers that fit its facts. */
+/**
+ * The facts as a definition's texts get them. Each name is required, although its value may be undefined. So the
+ * compiler rejects a call of a helper that reads a fact which the error does not declare.
+ */
 export type DefinitionFacts<Name extends string = never> = ErrorFacts & {
   readonly [N in Name]: Value<N> | undefined;
 };
 
 /**
- * The type of a parameter that takes facts. TypeScript rejects excess names only in an object literal, and this also in a
- * variable or a spread. A return type cannot do that, so a function that collects facts declares none, or returns through
- * `checkCause`.
+ * The type of a parameter that takes facts. TypeScript itself rejects an unknown name only in an object literal. This
+ * type rejects it also in a variable or a spread. That does not work as a return type, so a function that collects
+ * facts declares no return type, or passes its result through `checkCause`.
  */
 export type OnlyFacts<Given, Name extends string> = Given &
   NoInfer<ErrorFacts<Name> & Record<Exclude<NamesIn<Given>, Name | CommonFact>, never>>;
 type NamesIn<Union> = Union extends unknown ? keyof Union : never;
 
 /**
- * The released form, which has only scalars. JSON, the library, the control socket and IPC all use it, so two releases
+ * The stable public form, with only scalars. JSON, the library, the control socket and IPC all use it, so two releases
  * understand each other's errors. `remedy` is a command line here, the text `within` replaces `withinMs`, and `text` replaces
  * `fault`.
  */
