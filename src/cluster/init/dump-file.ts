@@ -51,7 +51,10 @@ export interface DumpRoute {
   readonly others: readonly NodeId[];
   readonly region: string | null;
   findAddress(node: NodeId): string | null | undefined;
-  /** Makes the error for a line, once a part of its file may have been sent. Without `isOfLine`, the connection has failed there. */
+  /**
+   * Makes the error for a load that has failed after a part of the file may have been sent. `isOfLine` is true if the
+   * line is to blame, and false if the connection has failed there.
+   */
   refuse(location: DumpLocation, isOfLine: boolean): Error;
 }
 
@@ -84,8 +87,9 @@ export async function spoolInput(
 }
 
 /**
- * `upPart` is the text without the down parts of a migration, if that is another text. `mayBeRequest`: only the engine's
- * reader has refused the file, so the server may still accept it as one ordinary request.
+ * A checked `file`, or the `refusal` of it. `upPart` is the text after the rules of its migration tool, such as leaving
+ * out the down part; absent if none apply. `mayBeRequest`: the refusal comes from replab's own parser for the engine,
+ * so the server may still accept the file as one ordinary request.
  */
 type ReadDump = { readonly upPart?: DumpText } & (
   | { readonly file: DumpFile }
@@ -132,6 +136,7 @@ async function checkDump(
   file: NamedText,
   setting: DumpSetting,
 ): Promise<DumpFile> {
+  // The check runs for long without timers, so each read of the file also enforces the limit on the heap.
   const read: DumpText['read'] = (from, to) => {
     checkSmallHeap();
     return file.text.read(from, to);

@@ -56,7 +56,7 @@ export async function readInitFile(
   return read.file;
 }
 
-/** On the built-in nodes, the user may have forgotten `--engine`. */
+/** The error `init-failed`. With `isBuiltIn`, its default advice suggests that the user has forgotten `--engine`. */
 function refuseInitFile(
   { engine }: ClusterKind,
   location: DumpLocation,
@@ -69,7 +69,10 @@ function refuseInitFile(
   });
 }
 
-/** A migration that its tool has applied is seldom wrong. More often it needs the tool, or is for another database. */
+/**
+ * The advice for a failed file of a migration tool. Such a file is seldom wrong: more often it needs the tool itself,
+ * or is for another database. `dependsOnEngine`: the same file might load on another engine.
+ */
 function adviseForLayout(
   { engine }: ClusterKind,
   layout: MigrationLayout | undefined,

@@ -8,11 +8,6 @@
  *     required   the same without optional callbacks, which often need the tool's own table
  *     by-name    the same, but numbered files that may be plain scripts run in the order of their names (10 before 2)
  *     plain      the SQL files in the order of their names, without down migrations, as if there were no tool
- *
- * Example: a Flyway folder has `V1__users.sql`, and a callback `beforeValidate.sql` that reads `flyway_schema_history`.
- * replab does not create that table, so `full` fails. `required` then loads only `V1__users.sql`, and the user reads:
- *
- *     warning: in a second attempt, --init has skipped db/beforeValidate.sql. The first attempt failed: …
  */
 import { normalize } from 'node:path';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
@@ -56,7 +51,14 @@ export async function readInitPaths(
   return (cluster) => attempts.load(cluster, first);
 }
 
-/** Tries `folderRules` in their order, until the files of one pass the check and load. */
+/**
+ * Tries `folderRules` in their order, until the files of one pass the check and load.
+ *
+ * Example: a Flyway folder has `V1__users.sql`, and a callback `beforeValidate.sql` that reads `flyway_schema_history`.
+ * replab does not create that table, so `full` fails. `required` then loads only `V1__users.sql`, and the user reads:
+ *
+ *     warning: in a second attempt, --init has skipped db/beforeValidate.sql. The first attempt failed: …
+ */
 class InitAttempts {
   readonly #host: InitHost;
   readonly #options: InitOptions;

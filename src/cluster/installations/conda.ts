@@ -100,14 +100,14 @@ function describeStep({ title }: Product, scratch: string): string {
     : `installs ${title}, and has downloaded ${describeBytes(bytes)}`;
 }
 
-/** micromamba sorts the archives into folders by their URL. A folder beside its archive has the unpacked files. */
+/** micromamba sorts archives into subfolders by URL. A folder with an archive's name has only its unpacked files. */
 function sumArchives(dir: string): number {
   const entries = readdirSync(dir, { withFileTypes: true });
   const archives = entries
     .map(({ name }) => name)
     .filter((name) => /\.(?:conda|tar\.bz2)(?:\.partial)?$/.test(name));
   const folders = entries.filter(
-    (one) => one.isDirectory() && !archives.some((name) => name.startsWith(`${one.name}.`)),
+    (entry) => entry.isDirectory() && !archives.some((name) => name.startsWith(`${entry.name}.`)),
   );
   return [
     ...archives.map((name) => statSync(join(dir, name), { throwIfNoEntry: false })?.size ?? 0),

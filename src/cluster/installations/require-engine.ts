@@ -8,9 +8,6 @@
  *     postgres      16 and 18   16, the version that wrote the data
  *     postgres@18   16 and 18   the error `kept-differs`
  *     postgres      18          the error `not-installed`, with advice to install 16
- *
- * MariaDB also opens older data, so in the last case it would get the newer server. A "choice" is a parsed value of
- * `--engine`: a product, perhaps with a version.
  */
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ClusterRecord } from '../state/cluster-record.ts';
@@ -38,6 +35,7 @@ export async function requireInstallation(
   // replab's built-in nodes need no server, and an attached cluster is one that the user runs.
   if (database === null || kept?.attached !== undefined) return undefined;
 
+  // A choice is a parsed value of `--engine`: a product, perhaps with a version.
   const asked = readChoice(engineOption ?? name);
   // The major version that wrote the kept data. Null if there are no data, or if it is unknown.
   const writer = kept === null ? null : await findKeptVersion(database, kept, env);
@@ -46,6 +44,7 @@ export async function requireInstallation(
   const matchesWriter = (choice: ServerChoice): boolean =>
     writer === null || includesChoice(database, writer, choice);
   const canOpenData = (server: Installation): boolean | Promise<boolean> => {
+    // An engine may have its own rule. MariaDB, for example, also opens the data of older versions.
     if (kept !== null && database.opensKept !== undefined)
       return database.opensKept(server, { dir: kept.dir, options: kept.spec.options, writer });
     return matchesWriter(nameMajorVersion(database, server));

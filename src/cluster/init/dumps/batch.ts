@@ -1,6 +1,9 @@
 import type { DumpStatement } from './contract.ts';
 
-/** Groups neighbours that may share a request, because a round trip for each row is slow. */
+/**
+ * Groups consecutive statements into requests of up to `bytes`, because a round trip for each row is slow. A statement
+ * gets a request of its own if `mayShare` refuses it, or if it is too long for the memory (`whole`).
+ */
 export function* batchStatements<S extends DumpStatement>(
   statements: Iterable<S>,
   mayShare: (statement: S) => boolean,

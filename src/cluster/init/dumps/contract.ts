@@ -43,7 +43,10 @@ export interface DumpSetting {
   readonly resetsSession?: boolean | undefined;
 }
 
-/** What the check has learned about a file. `sql --file` prefers to send a file as one ordinary *request*, and else loads it. */
+/**
+ * What the check has learned about a file. `sql --file` prefers to send a file as one ordinary *request*, as
+ * `replab sql` sends its text. If the file does not fit one, the reader's `load` sends it on a connection of its own.
+ */
 export interface Dump {
   /** Reads the file again. */
   listStatements(): Iterable<DumpStatement>;
@@ -55,7 +58,7 @@ export interface Dump {
   readonly configAfter?: DumpSetting['config'];
   /** The index of a comment that only the end of the file closes. */
   readonly openCommentAt?: number | undefined;
-  /** A refused request may have used up values of sequences. */
+  /** The file may draw values from sequences, which a refused request does not give back. */
   readonly drawsValues?: boolean;
   /** Whether `load` may succeed although a request was refused. `state` is the SQLSTATE, or empty. */
   mayLoadAfter(state: string, detail: string): boolean;
@@ -79,7 +82,7 @@ export interface DumpAdaptation {
 
 export interface DumpTarget {
   readonly node: NodeId;
-  /** The nodes that must get from the loader what replication does not copy. */
+  /** The other nodes. The loader itself sends them the statements whose effect replication does not copy. */
   readonly others: readonly NodeId[];
   readonly client: KeyValueClient;
   /** The limit for one request of `client`. */

@@ -2,9 +2,9 @@
  * Cuts a dump of any size into statements, comments and lines, and keeps only a window of it in memory.
  *
  * A scan, such as "find the end of this statement", sees only the window. If its result lies near the window's end, the
- * cursor repeats it on a window of twice the size. Of a statement over 1 MiB, it may return only the start, and the range of
- * the `whole`. The text has one character for each byte, so patterns avoid `\s`, which would match bytes inside UTF-8
- * letters.
+ * cursor repeats it on a window of twice the size. For a statement over 1 MiB, it may return only the start as
+ * `text`, and the statement's range in the file as `whole`. The text has one character for each byte, so patterns avoid
+ * `\s`, which would match bytes inside UTF-8 letters.
  */
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
@@ -21,12 +21,12 @@ export interface SplitState {
   needsSession: boolean;
 }
 
-/** Must not throw, because it may see only a part of what it looks for. */
+/** Looks for an end in the window, from the index `from` on. It must not throw, because the window may end too soon. */
 type Scan<T> = (window: string, from: number) => T;
 
 /** Files that were joined have a byte order mark in the middle. */
 const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
-/** No opener of a comment, and no name of a client's command, is longer. */
+/** Enough characters to recognize the start of a comment, or a command of a client program such as `DELIMITER`. */
 const lookahead = 32;
 /** The memory keeps only the start of a longer statement, unless the whole file fits one request. */
 const maxStatementBytes = 2 ** 20;
@@ -38,6 +38,7 @@ export class DumpCursor {
   openCommentAt: number | undefined;
   readonly file: DumpText;
   #window = '';
+  /** The index in the file at which the window begins. */
   #offset = 0;
 
   constructor(file: DumpText) {
@@ -122,7 +123,7 @@ export class DumpCursor {
 
     // If the scan has given up, a scan in pieces finds the end. Its indexes count from the start of the file.
     const long = text.length > maxBytes ? scanLongStatement(file, at, grammar, delimiter) : null;
-    // A server would refuse it too, but PostgreSQL would quote the rest of the file.
+    // The server would refuse an unclosed quote too, but PostgreSQL's error message would contain the rest of the file.
     if (long?.isCut === true) throw new DumpError(at, 'a quote or a comment of this statement has no end');
     const span = long ?? found;
     const offset = long === null ? at - found.start : 0;
@@ -137,6 +138,7 @@ export class DumpCursor {
     return { at, text: file.read(at, at + windowBytes), whole: { file, at, end }, backslash };
   }
 
+  /** Makes the window cover the next `bytes` of the file. */
   #fill(bytes: number): void {
     if (Math.min(this.at + bytes, this.file.length) <= this.#offset + this.#window.length) return;
     this.#window = '';

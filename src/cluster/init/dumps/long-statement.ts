@@ -12,7 +12,7 @@ import { scanStatement, type SqlGrammar, type SqlSpan, type StatementPart } from
 import { DumpLimitError, type DumpText } from './contract.ts';
 import { windowBytes } from './text.ts';
 
-/** The last characters of a piece may mean something else together with the next ones. No keyword is longer. */
+/** So many characters at the end of a piece may mean something else with the next ones. No keyword is longer. */
 const unsureChars = 32;
 
 /**
@@ -79,7 +79,10 @@ function scanInPieces(
   }
 }
 
-/** Drops the middle of the first token, before `sure`, so that the lexer still ends the token at the same character. */
+/**
+ * Drops the middle of the first token, before `sure`. It keeps the opener, such as `'` or `$tag$`, and enough of the
+ * tail that the lexer still ends the token at the same character.
+ */
 function shortenToken(text: string, sure: number, lexicon: SqlLexicon, errorAt: number): string {
   const { kind, end } = readFirstToken(text, lexicon);
   const openerPattern = kind === 'string' ? /^(?:\$[^$]*\$|[eE]?.)/ : /^(?:\/\*M?!|\/\*|--|[^])/;
@@ -98,9 +101,9 @@ function shortenToken(text: string, sure: number, lexicon: SqlLexicon, errorAt: 
   while (from > opener.length && cutsPair(from)) from -= 1;
   if (from <= opener.length + unsureChars) return text;
 
-  // The filler keeps the opener and the tail from forming another token together.
   if (nested >= inputLimits.comment.depth)
     throw new DumpLimitError(errorAt, describeDepth(inputLimits.comment));
+  // The filler keeps the opener and the tail from forming another token together.
   const filler = kind === 'space' || kind === 'comment' ? ' ' : '0';
   return opener + filler + '/* '.repeat(nested) + text.slice(from);
 }

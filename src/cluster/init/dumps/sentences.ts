@@ -13,7 +13,10 @@ export function refuseOpenTransaction(at: number, ending = 'COMMIT'): DumpError 
   return new DumpError(at, `the file ends inside a transaction, so it lacks ${ending} or is cut off`);
 }
 
-/** A dump that is cut off between two statements would load without an error. */
+/**
+ * A warning if the dump begins with its tool's header (`first`), but lacks the tool's `last` line; else null. A dump
+ * that is cut off between two statements would otherwise load without an error.
+ */
 export function describeMissingEnd(text: DumpText, first: RegExp, last: string): string | null {
   // The line usually stands at the very end, which saves a pass over the file.
   const hasLast = (from: number): boolean => findInDump(text, last, Math.max(0, from)) !== -1;
@@ -25,7 +28,7 @@ export function describeOtherDatabase(name: string, defaultDatabase: string | nu
   return `The file uses the database ${name}, but the URLs of the cluster lead to ${defaultDatabase}. The option --database of \`up\` and \`run\` changes that.`;
 }
 
-/** A rollback does not give the values of a sequence back. */
+/** The warning after a file was rolled back and sent again. A rollback does not give the values of a sequence back. */
 export function describeSecondAttempt(why: string): string {
   return `replab has rolled a first attempt back (${why}), so sequences may have skipped values.`;
 }

@@ -110,12 +110,13 @@ const findDbmate: FindLayout = (folder, top) => {
 const findPairs: FindLayout = (folder, top) => {
   const paired = top.filter((name) => /^\d+_.*\.(?:up|down)\.\w+(?:\.gz)?$/i.test(name));
   const unused = /\.down\.\w+(?:\.gz)?$/i;
-  // Without a down file it may be a folder of plain scripts, of which this layout would skip the unnumbered ones.
+  // Without a down file, the folder may have plain scripts, and this layout would skip the unnumbered ones. So the
+  // layout then applies only if all scripts are numbered.
   if (paired.length === 0 || !(paired.some((name) => unused.test(name)) || isAllNumbered(top))) return null;
 
   const unsupported = paired.filter((name) => /\.up\.(?!\w*sql|sqlite)\w+$/i.test(name));
   const ups = paired.filter((name) => !unused.test(name) && !unsupported.includes(name));
-  // golang-migrate needs `.up.` in lower case, and sqlx `.sql`. If no file suits either, their rules do not apply.
+  // golang-migrate needs `.up.` in lower case, and sqlx `.sql`. If no file suits either tool, all up files run.
   const exact = ups.filter((name) => name.includes('.up.') || lowerSqlName.test(name));
   const single = top.filter(
     (name) => numbered.test(name) && lowerSqlName.test(name) && !paired.includes(name),
@@ -197,7 +198,10 @@ function sortByNumber(
   return sorted.map((name) => ({ name, asTransaction: true, ...more }));
 }
 
-/** The migrations of a tool that gives each one a subfolder. Beside other SQL files, they count only with `isSure`. */
+/**
+ * The migrations of a tool that gives each one a subfolder, such as `1_a/up.sql`. If the folder itself has SQL files,
+ * it may be one of plain scripts, so the result is empty unless other signs confirm the tool (`isSure`).
+ */
 function listInSubfolders(
   folder: string,
   top: readonly string[],

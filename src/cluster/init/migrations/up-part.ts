@@ -16,7 +16,7 @@ import type { Spool } from '../dumps/spool.ts';
 import type { NamedText } from '../dumps/unpack.ts';
 
 export interface LineRules {
-  /** The tool of the file, if that needs its up mark before the first statement. */
+  /** The file belongs to this tool, which needs a mark such as `-- +goose Up` before the first statement. */
   readonly markedBy?: 'goose' | 'dbmate';
   /** Drizzle ends a statement at `--> statement-breakpoint`. */
   readonly hasBreakpoints?: boolean;
@@ -45,7 +45,7 @@ const upMark = /^[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)up\b/im
 /** Most tools mark a down part with a comment that says little more than "down". The last form is that of tern. */
 const anyDownMark =
   /^[ \t]*(?:(?:--|#|\/\*)[^\w\n]*(?:(?:goose|migrat\w+)[^\w\n]+)?(?:downs?|undo|downgrade|rollback|revert)(?:[ \t]+migration\b.*|[ \t]*[-:(].*|[^\w\n]*$)|--[ \t]*(?:\+goose +|\+migrate +|migrate:)down\b.*|---- create above.*)/gim;
-/** The tools read lines, and know no dialect. */
+/** Matches the comments of all SQL dialects, because the tools only read lines and know no dialect. */
 const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
 const maxPlaceholders = 5;
 export const headBytes = 64 * 1024;
