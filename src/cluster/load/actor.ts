@@ -59,8 +59,9 @@ const usualTries = 20;
 
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
   const { read, region, guarantee, waitMs } = plan;
-  // A name costs an extra command, so a session has one only if needed: for guarantees, or to send the context of what it has
-  // read with each write. That keeps siblings from piling up: a key has at most about one for each client.
+  // A name costs an extra command, so a session has one only if needed: for guarantees, for nodes that tell users
+  // apart, or for contexts. A named session sends the version vector that it has read with each write, which replaces
+  // those versions. So siblings do not pile up: a key has at most about one for each client.
   const named =
     guarantee.length > 0 || keyRulesOf(cluster).hasContexts || cluster.kind.rules.namesUsers === true;
   // Clients without a region are spread over the regions, or only one node would get writes.
@@ -103,7 +104,8 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
 
       const tookMs = leftMs - (end - performance.now());
       leftMs -= tookMs;
-      // So far, nothing was written. An attempt that timed out would have an unknown outcome, so a late one needs time to spare.
+      // So far, certainly nothing was written, and an attempt that times out would make the outcome unknown. So after
+      // the usual tries, another one begins only if twice the time of the last one is left.
       const goesOn = tries < usualTries ? leftMs > 0 : leftMs > 2 * tookMs && !stopped.aborted;
       if (!goesOn) throw new ReplabError('contended', { cluster: cluster.name, key });
     }

@@ -58,7 +58,7 @@ export interface Found {
   readonly unjudged: readonly string[];
 }
 
-/** A checker asks this whether its time is up. */
+/** Checkers call this to ask whether they must give up. Here they have no time limit. */
 const isTimeUp = (): boolean => false;
 
 /** The header names the claims and the model (the type of the keys, such as register). Without a model, nothing is counted. */
@@ -77,6 +77,7 @@ export function findAnomalies(history: History): Found {
   };
   const figureOf = (checker: Checker, figure: string): number | null =>
     findingOf(checker)?.figures?.[figure] ?? null;
+  // A count of 0 becomes null if the checker had too little evidence.
   const countAnomalies = (checker: Checker, figure: string): number | null => {
     const count = figureOf(checker, figure);
     return count === 0 && findingOf(checker)?.verdict === 'unknown' ? null : count;
@@ -88,6 +89,7 @@ export function findAnomalies(history: History): Found {
     staleReads: countAnomalies(staleness, 'stale'),
     readsBackwards: countAnomalies(monotonicReads, 'backwards'),
     ownWritesMissing: countAnomalies(readYourWrites, 'missing'),
+    // `neverRead` counts writes about which neither a read nor a log says anything. With those, losses are unknown.
     ...(claims.includes(lostWrites.name)
       ? {
           lostWrites: figureOf(lostWrites, 'neverRead') === 0 ? countAnomalies(lostWrites, 'lost') : null,

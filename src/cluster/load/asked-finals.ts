@@ -28,6 +28,7 @@ interface AskedLoad extends Pick<FinalsOptions, 'cluster' | 'generator'> {
   readonly plan: Pick<LoadPlan, 'settleMs' | 'withinMs' | 'region'>;
 }
 
+/** What the final reads need from the load, once its clients have ended. */
 export interface Ending extends Pick<FinalsOptions, 'history' | 'process' | 'interrupted'> {
   /** The operations of the clients. */
   readonly done: readonly Operation[];
@@ -43,13 +44,14 @@ const maxKeys = 20;
 
 export class FinalAsker {
   readonly #load: AskedLoad;
-  /** Set once the nodes have used up their time to agree. With a `doubt`, that may not be their fault. */
+  /** Set if the nodes have not agreed in time. `doubt` is a reason why the program may not be to blame. */
   #difference: { readonly doubt: string | null } | null = null;
 
   constructor(load: AskedLoad) {
     this.#load = load;
   }
 
+  /** Polls for up to `--settle`, until all nodes show the same values. After a `false`, it does not wait again. */
   async awaitAgreement(ending: Pick<Ending, 'interrupted' | 'done'>): Promise<boolean> {
     const { cluster, workload, plan } = this.#load;
     if (this.#difference !== null) return false;
@@ -82,7 +84,7 @@ export class FinalAsker {
     return { ...none, nodes: served, operations: readsByNode.flat() };
   }
 
-  /** Lends one client for each node. */
+  /** Calls `use` with one client for each node and with the reads to make, and then closes the clients. */
   async #ask<T>(use: (actors: readonly Actor[], reads: readonly PlannedMessage[]) => Promise<T>): Promise<T> {
     const { cluster, workload, generator, plan } = this.#load;
     const snapshot = await cluster.freshSnapshot();

@@ -63,7 +63,7 @@ export async function driveWorkload(
   if (workload === null) return driveKeys(cluster, plan, id);
   if (workload.needsTopology) await sendTopology(cluster, snapshot, plan);
 
-  // The load `l1` has the keys from 0 on, unless the user has written keys by hand.
+  // The load `l1` gets the keys from 0 on, `l2` the next range. If the user has used keys by hand, all move up by one.
   const rangeIndex = Number(id.slice(1)) - (existsSync(paths.history(cluster.dir, manualHistory)) ? 0 : 1);
   const nodes = cluster.spec.nodes.length;
   const generator =
@@ -109,7 +109,7 @@ function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): Driv
   };
 }
 
-/** The final reads of a workload of `get` and `put` on the user's program. */
+/** How to make the final reads of a workload of keys if the nodes run the user's program: by `read` messages. */
 const readingTexts: Pick<MessageWorkload, 'converges' | 'planFinalRead'> = {
   converges: true,
   planFinalRead: (key): PlannedMessage => ({

@@ -47,6 +47,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
   const { cluster } = options;
   const { settleMs, levels, repair } = options.plan;
   const rules = await cluster.kind.rules.importLoadRules?.();
+  // `mustEnd` turns true `lastWaitMs` after it has first seen an interruption.
   let interruptedMs: number | undefined;
   const mustEnd = (): boolean => {
     if (!options.interrupted.aborted) return false;
@@ -55,7 +56,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
   };
   const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs, mustEnd)) === true;
 
-  // The mode may choose which nodes to read, and how.
+  // The mode may choose which nodes to read, and how. If an interruption has cut the wait short, none is read.
   const endMs = performance.now() + settleMs;
   const planReads = (snapshot: Snapshot): FinalPlan => {
     if (!areSettled(snapshot) && mustEnd() && performance.now() < endMs)

@@ -13,7 +13,7 @@ export function quantilesOf(measured: readonly number[]): Quantiles {
     const rank = Math.max(0, Math.ceil(sorted.length * share) - 1);
     return rounded(sorted[rank]);
   };
-  const sum = sorted.reduce((total, one) => total + one, 0);
+  const sum = sorted.reduce((total, value) => total + value, 0);
   return {
     p50: at(0.5),
     p90: at(0.9),

@@ -163,7 +163,8 @@ function countRoles(reads: readonly Recorded[], mode: string): LoadReport['reads
 }
 
 export function costsOf(counts: readonly SessionCounts[]): SessionCosts {
-  const sum = (name: keyof SessionCosts): number => counts.reduce((all, one) => all + one[name], 0);
+  const sum = (name: keyof SessionCosts): number =>
+    counts.reduce((total, ofSession) => total + ofSession[name], 0);
   return { waits: sum('waits'), waitedMs: sum('waitedMs'), moves: sum('moves'), losses: sum('losses') };
 }
 
@@ -228,8 +229,8 @@ function windowsOf(
   stale: ReadonlySet<number>,
 ): readonly Window[] {
   const windows = Array.from({ length: Math.max(1, Math.ceil(tookMs / windowMs)) }, (): Recorded[] => []);
-  for (const one of recorded) {
-    windows[Math.min(windows.length - 1, Math.floor(one.dueMs / windowMs))]!.push(one);
+  for (const result of recorded) {
+    windows[Math.min(windows.length - 1, Math.floor(result.dueMs / windowMs))]!.push(result);
   }
   return windows.map((inside, i): Window => {
     const latency = (reading: boolean): Quantiles =>

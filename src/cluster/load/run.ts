@@ -59,9 +59,9 @@ export interface LoadRunOptions {
 export interface RunningLoad {
   /** The clock of the history. */
   nowMs(this: void): number;
-  /** Outside the time limit, lets a client make one more operation. The history has it, and the report does not. */
+  /** Lets a client make one extra operation, outside the load's schedule. It is in the history, not in the report. */
   runOnce(this: void, client: number, planned?: Planned): Promise<Recorded>;
-  /** Waits as the final reads do. After a `false`, these follow without a second wait. */
+  /** Waits until the nodes of a user's program agree. False if they do not; the final reads then skip their wait. */
   awaitAgreement(this: void): Promise<boolean>;
 }
 
@@ -99,7 +99,8 @@ export async function runLoad(
     });
 
     const done = [...recorded, ...later].map(({ operation }) => operation);
-    // No client has reached this process number, even if each operation has made its slot take a new one.
+    // The final reads need process numbers that no client has used. Each unknown outcome raises a client's number by
+    // `clients * pipeline`, so this one is unused even if all operations have ended so.
     const process = (done.length + 1) * plan.clients * plan.pipeline;
     const finals = await workload.readFinals({ history, process, interrupted, done });
     const happened = await listHappened(cluster, atStart, dependencies, finals.isRepaired);
@@ -187,8 +188,8 @@ interface LoadDependencies {
 }
 
 /**
- * Numbers the operations again in order of invocation, because checkers allow no gaps. The final reads of nodes that
- * did not answer are missing.
+ * Numbers the operations again in order of invocation. Checkers allow no gaps in the ids, and the final reads at nodes
+ * that did not answer have been left out.
  */
 function renumber(operations: readonly Operation[]): readonly Operation[] {
   return operations.toSorted((a, b) => a.start - b.start).map((operation, id) => ({ ...operation, id }));
@@ -291,6 +292,7 @@ async function runOperation(
     const { node, role, answer, at, isMismatch } = await actor.call(call);
     if (isMismatch) return toRecorded(begun.ended('fail', node, value), casMismatch, null);
     const output = isRead ? workload.shown(answer) : (answer ?? value);
+    // Null if the mode has no roles. Otherwise the role in the response is newer than that of the snapshot.
     const seenRole = live.roleOf(node, key ?? '');
     return toRecorded(
       begun.ended('ok', node, output, at),
