@@ -9,7 +9,7 @@ const sources = {
 
 /** The file that a process of replab starts with: in the bundle, or in the source, which Node runs directly. */
 export function entryFile(name: keyof typeof sources): string {
-  // CommonJS starts faster. The others keep their names, by which earlier releases find stray processes.
+  // A node is CommonJS, which starts faster. The others stay `.js`: earlier releases find stray processes by that name.
   const built = name === 'node' ? './node.cjs' : `./${name}.js`;
   const file = import.meta.url.endsWith('.ts') ? sources[name] : built;
   return fileURLToPath(new URL(file, import.meta.url));

@@ -5,6 +5,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 /** The kernel answers for the listener, so even a busy program needs no more time. */
 const answerMs = 500;
 
+/** What to tell the user if `doClosedPortsRefuse` is false. */
 export const noRefusal = {
   reason: 'a closed port does not refuse connections on this system',
   fix: 'set networkingMode=nat in .wslconfig on WSL 2, or let the firewall pass loopback traffic',
@@ -17,7 +18,7 @@ export const noRefusal = {
 export async function findListener(port: number): Promise<string | null> {
   for (const host of ['127.0.0.1', '::1']) {
     const answer = await dial(host, port);
-    // A listener with a full backlog is silent too.
+    // A listener with a full backlog does not answer. That shows a listener only where closed ports do answer.
     if (answer === 'open' || (answer === 'silent' && (await doClosedPortsRefuse(host)))) return host;
   }
   return null;
@@ -35,7 +36,7 @@ export async function doClosedPortsRefuse(host = '127.0.0.1'): Promise<boolean> 
 async function dial(host: string, port: number): Promise<'open' | 'closed' | 'silent'> {
   const socket = connect({ host, port });
   const late = new AbortController();
-  // After a stall of this process, timers run before an answer that has long arrived.
+  // After a stall of this process, timers run before I/O. `setImmediate` lets an answer that has arrived go first.
   const timer = setTimeout(() => setImmediate(() => late.abort()), answerMs);
   try {
     await once(socket, 'connect', { signal: late.signal });

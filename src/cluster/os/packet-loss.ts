@@ -54,7 +54,10 @@ export async function whyNoPacketLoss(): Promise<string | null> {
   return (await tryFilter(filter).catch(() => false)) ? null : 'this kernel drops no packets with IP_MINTTL';
 }
 
-/** A sandbox may ignore the option or hide the socket table, and a default TTL of 255 passes the filter. */
+/**
+ * Sends one byte to a filtered socket, and checks that it neither arrives nor is acknowledged. That can fail because a
+ * sandbox ignores the option or hides the socket table, or because the system's default TTL of 255 passes the filter.
+ */
 async function tryFilter(filter: PacketFilter): Promise<boolean> {
   const server = createServer().listen({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
@@ -70,6 +73,7 @@ async function tryFilter(filter: PacketFilter): Promise<boolean> {
     filter.drop(receiver);
     sender.write('?');
     await within(once(receiver, 'data'), 10);
+    // The table is read twice, because the kernel can omit a row while other rows change.
     return ((await isUnacknowledged()) || (await isUnacknowledged())) && receiver.bytesRead === 0;
   } finally {
     for (const socket of [sender, receiver]) socket.on('error', () => {}).resetAndDestroy();

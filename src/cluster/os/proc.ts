@@ -78,10 +78,10 @@ export function readTcpTables(): Promise<readonly string[]> {
 export async function listOpenFiles(pid: number): Promise<readonly string[]> {
   const dir = `/proc/${pid}/fd`;
   try {
-    // Each call takes microseconds, and far longer through the pool of threads.
+    // These calls are synchronous: each takes microseconds, and would take far longer through the thread pool.
     return readdirSync(dir).map((name) => readTarget(`${dir}/${name}`));
   } catch (error) {
-    // The files of a process that is ending belong to root.
+    // The /proc entries of a process that is ending belong to root. Such a process counts as having no open files.
     if (parseStat(await readFile(`/proc/${pid}/stat`, 'latin1').catch(emptyIfGone)).hasMemory) throw error;
     return [];
   }

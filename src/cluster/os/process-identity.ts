@@ -3,8 +3,8 @@
  * example, a record names pid 4711, that node has died, and the user's editor now has 4711. Its start time differs, so
  * `isAlive` is false, and `killIdentity` sends nothing.
  *
- * Linux shows both in /proc at once. Elsewhere each look costs a run of `ps`, for which the supervisor must not block. So there,
- * its own children get their start time later, and their state comes from the latest `ps` that has run anyway.
+ * On Linux, /proc gives the start time at once. Other systems need a slow run of `ps`, and the supervisor must not
+ * block. So there, a child of this process gets its start time later, and its state from the most recent `ps`.
  */
 import type { ChildProcess } from 'node:child_process';
 import { pollUntil } from './poll.ts';
@@ -58,11 +58,14 @@ const pendingStart = 'pending';
 /** False if `ps` has failed, so that no later command could find the process by this identity. */
 export async function whenIdentified(identity: ProcessIdentity): Promise<boolean> {
   await ownChildren.get(identity)?.identified;
-  // A child that has exited early stays pending too. `ps` has worked if it has listed this process.
+  // A child that has exited early stays pending although `ps` has worked. In that case `ps` has listed our own pid.
   return identity.startTime !== pendingStart || recall(process.pid) !== undefined;
 }
 
-/** Stops a process that is about to be killed. The wait for `ps` in between must not look like a pause. */
+/**
+ * Sends SIGSTOP to a process that is about to be killed. Without /proc, a run of `ps` comes before the SIGKILL. For
+ * that time a child keeps its earlier state, so that it is not reported as paused.
+ */
 export function stopBeforeKill(identity: ProcessIdentity): void {
   const ownChild = ownChildren.get(identity);
   if (ownChild !== undefined) ownChild.heldState = processStateOf(identity);

@@ -23,7 +23,7 @@ export async function stopTree(root: ProcessIdentity): Promise<void> {
   const stopRunning = (): readonly ProcessIdentity[] => {
     const levels = [[root], ...descendantsByDepth(root)].map((level) => level.filter(isRunning));
     const running = levels.find((level) => level.length > 0) ?? [];
-    for (const one of running) killIdentity(one, 'SIGSTOP');
+    for (const member of running) killIdentity(member, 'SIGSTOP');
     return running;
   };
   const left = await pollUntil(() => withProcesses(stopRunning), {
@@ -36,7 +36,7 @@ export async function stopTree(root: ProcessIdentity): Promise<void> {
 
 export async function continueTree(root: ProcessIdentity): Promise<void> {
   await withProcesses(() => {
-    for (const one of [root, ...descendantsOf(root)]) killIdentity(one, 'SIGCONT');
+    for (const member of [root, ...descendantsOf(root)]) killIdentity(member, 'SIGCONT');
   });
   // Without /proc, only the next `ps` shows the new state.
   if (processStateOf(root) === 'paused') await withProcesses(() => {});
@@ -50,8 +50,8 @@ export function killTree(root: ProcessIdentity): Promise<readonly ProcessIdentit
   stopBeforeKill(root);
   return withProcesses(() => {
     const tree = [root, ...descendantsOf(root)];
-    for (const one of tree) killIdentity(one, 'SIGSTOP');
-    for (const one of tree.toReversed()) killIdentity(one, 'SIGKILL');
+    for (const member of tree) killIdentity(member, 'SIGSTOP');
+    for (const member of tree.toReversed()) killIdentity(member, 'SIGKILL');
     return tree;
   });
 }

@@ -32,7 +32,7 @@ export function mapStack(stack: string): string {
 
 function findSourceLine(file: string, line: number, column: number): string | null {
   const { sections } = JSON.parse(readFileSync(ownFile(`dist/${file}.map`), 'utf8')) as ChunksMap;
-  const { offset, map } = sections.findLast((one) => one.offset.line <= line)!;
+  const { offset, map } = sections.findLast((section) => section.offset.line <= line)!;
   const entry = new SourceMap(map).findEntry(line - offset.line, column);
   return 'originalSource' in entry ? `${entry.originalSource}:${entry.originalLine + 1}` : null;
 }

@@ -1,4 +1,4 @@
-/** Runs `ps` and `lsof`, which stand in for /proc. Each `up` comes here, and execa would take longer to load than they run. */
+/** Runs `ps` and `lsof`, which stand in for /proc. It avoids execa, which takes longer to load than they run. */
 import { execFile, execFileSync, type ExecFileOptionsWithStringEncoding } from 'node:child_process';
 import { tryOr } from '../../lib/try-or.ts';
 
