@@ -45,7 +45,8 @@ export class Blackhole {
     if (this.#filter === undefined) setInterval(() => void this.refresh(), pollMs).unref();
     const filter = await (this.#filter ??= loadPacketFilter());
     if (this.#clients.has(socket)) return;
-    // The kernel would retransmit an unacknowledged reply, and each time restart the keepalive timer of the client.
+    // First wait until the client has acknowledged all replies. Otherwise the kernel would retransmit them, and each
+    // retransmission would restart the client's keepalive timer.
     await pollUntil(() => filter.isAcknowledged(socket), { pauseMs: 5, withinMs: delayedAckMs });
     if (socket.destroyed) return;
     filter.drop(socket);
@@ -62,7 +63,8 @@ export class Blackhole {
     // The kernel can omit a row while other rows change, so a client has to be missing twice.
     const stillMissing = await this.#update(filter, missing);
     for (const socket of stillMissing) {
-      // The client has aborted, or its socket is in another network namespace. Only the first answers a probe with RST.
+      // Either the client has aborted, or its socket is in another network namespace. A keepalive probe tells which:
+      // only an aborted connection answers with RST, which closes this socket.
       this.#release(filter, socket).setKeepAlive(true, 1000);
     }
   }

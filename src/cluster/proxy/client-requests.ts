@@ -19,7 +19,10 @@ const nonQueries = [
   ['*1\r\n$4\r\nQUIT', 14],
 ] as const;
 
-/** A query follows the login of its connection at once. Even the fastest heartbeat of MongoDB waits for 500 ms. */
+/**
+ * A request counts as a driver's heartbeat only after a pause of this length. A query follows the login of its
+ * connection at once, while even the fastest heartbeat of MongoDB waits for 500 ms.
+ */
 const heartbeatPauseMs = 400;
 
 const pgCancelCode = 80_877_102;
@@ -30,7 +33,7 @@ const http2Frames = { headerBytes: 9, opensCall: 1, cancelsCall: 3 };
 /** A record of application data in TLS 1.2 and 1.3. */
 const tlsDataHeader = '\u0017\u0003\u0003';
 
-/** The header of a message holds its length, which depends on the values. */
+/** `findRequestKind` skips the header of a message, because its length field depends on the values. */
 const messageHeaderBytes = 5;
 /** Quoted texts, ids in hex, numbers, and bytes that are no text. */
 const values = /'[^']*'|\b[\da-f-]{8,}\b|[^ -/:-~]/gi;
@@ -40,9 +43,9 @@ export class ClientRequests {
   count = 0;
   /** Identifies the reply that came before the newest request. */
   #lastReplyNumber = -1;
-  /** The calls of HTTP/2, as in gRPC, since that reply. Null for other protocols, whose clients give up only by closing. */
+  /** The HTTP/2 calls opened since that reply, less the cancelled ones. Null for protocols that cancel by closing. */
   #calls: number | null = null;
-  /** The sizes that only a message of `nonQueries` has on this connection, as far as its requests show. */
+  /** The sizes of `nonQueries` that no real request on this connection has had. See `mayBeRequest`. */
   #nonQuerySizes = new Set<number>();
   /** The size of each request after the login, while they look like heartbeats. Undefined before the first, and null after another kind. */
   #heartbeatBytes: number | null | undefined;
@@ -66,7 +69,10 @@ export class ClientRequests {
     return this.#calls !== null && this.#calls <= 0;
   }
 
-  /** Guesses from their number whether lost bytes are a request. In HTTP/2, they may also be a ping, or a cancelled call. */
+  /**
+   * Guesses whether bytes are a request if their packets were dropped, so that only their number is known. Always false
+   * for HTTP/2, where they may also be a ping or a cancellation.
+   */
   mayBeRequest(bytes: number): boolean {
     return bytes > 0 && this.#calls === null && !this.#nonQuerySizes.has(bytes);
   }

@@ -83,7 +83,7 @@ export class ProxyConnection implements Guest, GatedConnection {
     return Math.max(this.#forward.heardAt, this.#back.heardAt);
   }
 
-  /** Always false: a new client always gets a slot, even if all others wait for answers. */
+  /** A `Guest` that waits for an answer keeps its slot. This one never claims to, so a new client always gets one. */
   get waits(): boolean {
     return false;
   }
@@ -166,8 +166,8 @@ export class ProxyConnection implements Guest, GatedConnection {
     const dialled = connect({ host: this.#link.upstreamHost(), port, ...socketOptions });
     this.#dialled = dialled;
 
-    // A tap stands behind the pipes. So faults act as without it, and its own queries meet no delay and count as no traffic.
-    // It listens first, so that its last bytes come before a reset.
+    // The tap sits between the pipes and the node. So it does not change how faults act, and its own queries are
+    // neither delayed nor counted. It listens before `#watch` does, so that its last bytes come before a reset.
     const tap = this.#link.tap(dialled, this.#service);
     tap?.on('broken', (ending) => (ending === 'close' ? this.#linger() : this.#back.passReset()));
     this.#watch(dialled, this.#back, this.#forward, tap);

@@ -81,7 +81,7 @@ export class Entrance {
     this.#passWaiting();
   }
 
-  /** Call this when a node begins or ceases to take clients. It then has not closed their connections yet. */
+  /** Call this when a node begins or ceases to take clients, and before it has closed their connections. */
   noteUpstream(node: NodeId): void {
     if (this.#route.old === 'stale') this.#passWaiting();
     if (!isSilencing(this.#route.old) || this.#options.linkTo(node) !== null) return;
@@ -136,7 +136,8 @@ export class Entrance {
 
   /** Applies `route.old` to a connection whose node the route has left. */
   #leaveBehind(connection: ProxyConnection, routed: Routed): void {
-    // A reader falls silent only when its node goes down: a promoted follower has not vanished.
+    // `spreads` marks the address of the followers. Its connections fall silent only when their node goes down
+    // (`noteUpstream`), because a follower that was promoted has not vanished.
     if (isSilencing(this.#route.old) && this.#route.spreads !== true) return this.#silence(connection);
     if (this.#route.old === 'stale') {
       if (!connection.hasDiallerEnded) this.#countStay(routed);
@@ -148,8 +149,9 @@ export class Entrance {
   }
 
   /**
-   * Counts a connection that is open at an old leader as `stayed`, and also as `stuck` once the address has moved on. One
-   * that was opened while the address still named the old leader counts only then: even a correct pool connects there.
+   * Counts a connection that is open at an old leader as `stayed`, and also as `stuck` once the route is no longer
+   * pinned there. While it is pinned, even a correct pool opens new connections to the old leader. So these count only
+   * if they are still open afterwards.
    */
   #countStay(routed: Routed): void {
     const hasMoved = this.#route.pinned?.node !== routed.node;
@@ -177,8 +179,9 @@ export class Entrance {
   }
 
   /**
-   * A connection keeps the node that it was pinned to, as a client keeps the answer of DNS. So it also reaches an old
-   * leader whose restart takes longer than the address is stale.
+   * Passes each waiting connection to its node, if that takes clients now. Under `stale`, a connection keeps the node
+   * that it was pinned to, as a client keeps the answer of DNS. So it also reaches an old leader whose restart takes
+   * longer than the address is stale.
    */
   #passWaiting(): void {
     const { old, pinned } = this.#route;
@@ -220,7 +223,10 @@ export class Entrance {
     this.#options.clients.join(waiting);
   }
 
-  /** No node got a byte, so the error is definite. The client has the same time again to read it and close. */
+  /**
+   * Ends a connection that has waited too long. A RESP client first gets an error, which is definite because no node
+   * got a byte. It then has `waitMs` again to read the error and close, before the timer resets the connection.
+   */
   #refuse({ socket, timer }: Waiting): void {
     if (!socket.writable || !this.#options.speaksResp) return resetSocket(socket);
     socket

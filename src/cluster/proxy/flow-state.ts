@@ -16,13 +16,13 @@ import type { MessageClass } from '../../replication/messages/message-class.ts';
 import type { Timed, TimerQueue } from './timer-queue.ts';
 import type { Hit } from './hit.ts';
 
-/** Pipes read this for each chunk, so open and new connections follow a change by `setJudgement` at once. */
+/** Each connection reads this for each chunk, so it follows a change of the faults (`setJudgement`) at once. */
 export interface FlowState {
   readonly flow: Flow;
   /** The latency between the regions of the two ends. No change of the faults removes it. */
   readonly base: FlowShape;
   state: 'pass' | 'hold' | 'reset';
-  /** The faults that cause `state`. A change replaces the array, so that its identity shows the change. */
+  /** The counters of the faults that cause `state`. A change replaces the array, so `===` detects it. */
   hits: readonly Hit[];
   /** The delay, bandwidth, loss and so on of the flow while it passes; null: none. A change replaces the object. */
   shaping: Shaping | null;

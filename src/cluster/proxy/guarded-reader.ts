@@ -1,8 +1,9 @@
 /**
  * Runs the reader of one connection, the parser of its wire protocol (`wire/`), so that a bug in it cannot end the proxy.
  *
- * A reader sends bytes by adding them to the outbox. If it throws, what it has added in that call is taken back, and its
- * host, the tap, is told. For example, a reader that only listens throws in the middle of a chunk, which then passes unchanged.
+ * A reader (a `Conversation`) sends bytes by adding them to an outbox. If it throws, the bytes that it has added in
+ * that call are removed again, and its host (`tap.ts`) is told. For example, if a reader that only listens throws in
+ * the middle of a chunk, that chunk passes unchanged.
  */
 import { assert } from '../../lib/assert.ts';
 import type { Conversation } from '../../wire/conversation.ts';
@@ -53,6 +54,7 @@ export class GuardedReader {
     }
   }
 
+  /** Gives a chunk to the reader, which adds the bytes to send to the outbox. */
   read(side: Side, chunk: Buffer): void {
     const { conversation } = this;
     const { toServer, toClient } = this.#host.outbox;
@@ -75,7 +77,7 @@ export class GuardedReader {
     });
     if (isRead || this.#host.isCutOff()) return;
 
-    // The reader has thrown, but has changed no bytes. So the connection goes on without it.
+    // The reader has thrown, and the host has kept the connection. It goes on unparsed, with the bytes not yet sent.
     if (unsentStart !== undefined && unsentStart.length > 0) toServer.push(unsentStart);
     onward.push(chunk);
   }
