@@ -61,7 +61,7 @@ export interface Proxy {
     services: readonly string[],
     options?: Omit<ProxyMethods['openHubs']['params'], 'node' | 'services'>,
   ): Promise<Readonly<Record<string, number>>>;
-  /** Sets the processes by which hubs know a node; their descendants count too. Null: the node has none. */
+  /** Tells the hubs the processes of a node, so that they recognize its calls. Descendants count too. Null: none. */
   identify(node: NodeId, pids: number | readonly number[] | null): Promise<void>;
   /** Sets where each entrance leads. */
   route(routes: readonly EntranceRoute[]): Promise<void>;
@@ -82,7 +82,10 @@ export interface Proxy {
   readTrace(): Promise<TracePage>;
   viewTrace(): Promise<TraceProgress>;
   readonly reads: ProxyReads;
-  /** A notice reports a fired trap or unparsed traffic. It comes before the reply to any request that shows its effect. */
+  /**
+   * A notice reports traffic that the proxy cannot parse, or a fired trap (a fault that waits for a commit). It comes
+   * before the reply to any request that shows its effect.
+   */
   onNotice(listener: (notice: CommitNotice) => void): void;
   /** Resets all connections, frees the ports and ends the worker. A second call does nothing more. */
   close(): Promise<void>;

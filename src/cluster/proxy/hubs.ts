@@ -65,7 +65,10 @@ class Hub {
     return await findSocketOwner({ localPort: remotePort, remotePort: localPort }, () => new Map(processes));
   }
 
-  /** An unknown caller, such as one that has closed its socket, is reset: on the link of clients its bytes could pass a cut. */
+  /**
+   * Hands the socket to the link of its caller. If the caller cannot be identified, the socket is reset. It may be a
+   * node's, and on the link of clients its bytes would bypass a cut between the nodes.
+   */
   async #pass(socket: Socket): Promise<void> {
     const { service, processes, counts, linkFrom } = this.#options;
     const link = await this.#findCaller(socket).then(

@@ -8,9 +8,10 @@ const host = '127.0.0.1';
 const retryMs = 200;
 
 /**
- * A listener that can refuse connections, and keeps its port meanwhile. Only a port without a listener refuses. So it
- * holds an idle connection to itself, the anchor. The kernel gives a port that a socket still uses to no `listen(0)`
- * and to no outgoing connection.
+ * A listener that can refuse connections for a while, as a server that is down does, without losing its port.
+ *
+ * To refuse, it has to stop listening, and the kernel could then give the port to another program. So it keeps an idle
+ * connection to itself, the anchor: a port that a socket still uses goes to no `listen(0)` and no outgoing connection.
  */
 export class KeptPort {
   readonly #accept: (socket: Socket) => void;
@@ -25,7 +26,7 @@ export class KeptPort {
     this.#accept = accept;
   }
 
-  /** Binds `wanted`, or with 0 any port, and returns the port. Without `mayRefuse` it spares the anchor. */
+  /** Binds `wanted`, or with 0 any port, and returns the port. Only with `mayRefuse` does it open an anchor. */
   async open(wanted: number, mayRefuse: boolean): Promise<number> {
     const server = this.#listen(wanted);
     await once(server, 'listening');

@@ -37,7 +37,7 @@ export interface Link {
   listen(): Promise<number>;
   /** Takes a connection from another listener, as if it had come to the link's own port. `service`: such as `sentinel`. */
   accept(socket: Socket, service?: string): ProxyConnection;
-  /** Lets the port of a link of clients refuse or listen, as its node and its faults now demand. */
+  /** On a link from clients: opens or closes the listener after a change of the node's state or of the faults. */
   updatePort(): void;
   view(): Omit<LinkView, 'roundTripMs'>;
   discard(node: NodeId): LostInFlight;
@@ -161,7 +161,10 @@ function choosePort({ from }: LinkId, ports: UpstreamPorts | null, service: stri
   return ports.listenerPorts?.[regionOfClient(from) ?? ''] ?? ports.clientPort;
 }
 
-/** Puts the combined effect of all faults into the state of a flow. Returns whether it changed. Does not touch connections. */
+/**
+ * Puts a judgement, the combined effect of all faults, into the state of a flow. Returns whether that has changed.
+ * `hitOf` gives the traffic counters of a fault. Open connections are not touched.
+ */
 export function setJudgement(
   flow: FlowState,
   { state, by, shape }: Judgement,
@@ -181,7 +184,7 @@ export function setJudgement(
   return true;
 }
 
-/** Only the delay of a fault can change under the same id. */
+/** A key for comparing the parts of two shapes. It includes the delay, because only that can change under one id. */
 function namePart({ by, delayMs }: Judgement['shape'][number]): string {
   return `${by} ${delayMs}`;
 }

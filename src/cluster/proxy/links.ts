@@ -130,7 +130,7 @@ export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Bl
     close() {
       timers.close();
       recorder?.close();
-      for (const one of [hubs, ...entrances.splice(0), ...links.values()]) one.close();
+      for (const listener of [hubs, ...entrances.splice(0), ...links.values()]) listener.close();
       links.clear();
     },
   };
@@ -165,7 +165,7 @@ function readCounters(
   };
 }
 
-/** Returns the traps as they were before. */
+/** Arms the traps among these faults. A trap waits for a chosen commit. Returns the traps as they were before. */
 function setTraps(commits: CommitWatch, faults: readonly ActiveFault[]): FaultsSet['traps'] {
   const before = commits.viewTraps();
   commits.setTraps(faults.filter(isTrap).map(({ id, params }) => ({ id, ...params })));

@@ -49,7 +49,7 @@ export interface OpenEntrance {
   readonly from: ClientEndpoint;
   /** Absent or 0: any port. */
   readonly port?: number;
-  /** Its route may be pinned at a node that is down. */
+  /** The port must be able to refuse connections, because its route may be `pinned` at a node that is down. */
   readonly mayRefuse?: boolean;
 }
 
@@ -60,9 +60,9 @@ export interface EntranceRoute {
   readonly spreads?: boolean;
   /** New connections go only here, whatever `nodes` says. While the node is down, the port refuses them. */
   readonly pinned?: { readonly node: NodeId; readonly isDown: boolean };
-  /** Further nodes whose connections are left alone. */
+  /** Nodes besides `nodes` whose open connections are left alone. */
   readonly spared?: readonly NodeId[];
-  /** The treatment of the connections at all other nodes. The default is `close`. */
+  /** What happens to the open connections at all other nodes, such as a former leader. The default is `close`. */
   readonly old?: AddressBehaviour['kind'];
 }
 

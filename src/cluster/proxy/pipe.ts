@@ -43,6 +43,8 @@ export interface PipeLink {
 }
 
 /**
+ * A pipe keeps these rules:
+ *
  * 1. Bytes leave in the order in which they came, and FIN leaves after them: while anything waits, new bytes wait
  *    behind it. Only faults that reorder or duplicate change this order, and only for whole frames.
  * 2. While the flow is held, nothing leaves: no byte, no FIN, no RST. Bytes that the sink already has still arrive.
@@ -100,7 +102,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     };
   }
 
-  /** A slow link always has heartbeats in flight. They do not count, or it would never look quiet. */
+  /** The waiting bytes for the status. Delayed heartbeats do not count, or a slow link would never look quiet. */
   get heldBytes(): number {
     return this.#shaped?.isControl === true ? this.#queue.bytes : this.#waitingBytes;
   }
@@ -146,7 +148,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     this.release();
   }
 
-  /** Counts this connection as hit by the faults that hold the flow. Call it when an opening, FIN or RST has to wait. */
+  /** Counts this connection as affected by the faults that hold the flow. Call it when a connect, FIN or RST waits. */
   countHit(): void {
     for (const hit of this.#flow.hits) hit.addBytes(this.connection, 0);
   }
@@ -186,6 +188,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     this.#pauseOrResume();
   }
 
+  /** The timer queue calls this when delayed bytes are due. */
   fire(now: number): void {
     this.release(now);
   }
@@ -204,6 +207,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     const isShaped = shaping !== null || this.#shaped !== null;
     const skipsQueue = this.#mayPass && sink !== null && this.#queue.bytes === 0;
 
+    // The fast path, without a fault.
     if (skipsQueue && !isShaped && !isBlocked(sink)) {
       this.#scanner.scan(chunk, this.#link.passed);
       this.#link.passed.bytes += chunk.length;
@@ -218,6 +222,7 @@ export class Pipe implements Timed, ShapedStreamHost {
       return this.#releaseShaped(sink, now);
     }
 
+    // The chunk waits: for a heal, for bandwidth, for the sink, or behind earlier bytes.
     const count = this.#queue.append(chunk, this.#flow.hits, this.connection, this.#scanner);
     this.#scanner.scan(chunk, count);
     this.#pauseOrResume();

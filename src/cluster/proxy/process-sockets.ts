@@ -42,7 +42,7 @@ export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoo
   const owner =
     (await findHolder(key, addDirectChildren(readRoots()))) ??
     (await findHolder(key, await addDescendants(readRoots())));
-  // An owner that closed the socket during the search must not count as another process.
+  // Null must mean a foreign process. So reject if the socket is gone: an owner may have closed it during the search.
   if (owner === null) await findKey();
   return owner;
 }

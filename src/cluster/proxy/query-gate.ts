@@ -5,8 +5,8 @@
  * For example, the rule `holds: { kind, nth: 2 }` names a kind of request, such as `SELECT … WHERE id = ?`. The first such
  * request passes. The second never reaches the node, and its client hears nothing more, not even a FIN.
  *
- * The gate corks the socket to the node, so it is no fault and counts no hits. It ignores the drill's own probes, which it
- * knows by the process behind each connection.
+ * The gate holds a request by corking the socket to the node, so it is not among the cluster's faults. It lets the
+ * connections of the drill's own probes pass, and tells them from the server's by the process that owns the socket.
  */
 import type { Socket } from 'node:net';
 import type { GateRule, GateView, RequestKind, WaitingRequest } from '../../model/query-gate.ts';
@@ -40,7 +40,7 @@ interface GatedClient {
   /** The gate drops the packets of the client, so only the socket table shows its next request. */
   isDropped?: true;
   hasLostReply?: true;
-  /** Undefined until the gate reads the replies. */
+  /** Redis has refused a write with READONLY on this connection. Undefined until the gate reads the replies. */
   isReadOnly?: boolean;
   /** Present once a request of the client hangs. */
   wait?: { readonly sinceMs: number; readonly isLogin: boolean };
@@ -76,8 +76,9 @@ export class QueryGate {
   #tally = startTally();
   #requests = 0;
   /**
-   * The request that came before the last held one on its connection. It was the `nth` of those alike. The rule
-   * `unacknowledged` waits for it again, and then drops the packets, so that the same target is lost on its way.
+   * The rule `unacknowledged` has to lose the last held request again, but before the proxy's kernel acknowledges it.
+   * So the packet loss must begin one request earlier. This is that predecessor on the same connection, which was the
+   * `nth` of the requests like it.
    */
   #beforeTarget: (SeenRequest & { readonly nth: number }) | undefined;
 
@@ -92,7 +93,10 @@ export class QueryGate {
     await Promise.all([...this.#clients].map((client) => this.#applyToOpen(client, rule)));
   }
 
-  /** A frozen node sends nothing, so it also cannot close an idle connection, which could wake a client that hangs on another. */
+  /**
+   * Applies a new rule to a connection that is already open. The rules `old` and `all` freeze the node, so even its
+   * idle connections get no FIN or RST: that could wake a client that hangs on another connection.
+   */
   async #applyToOpen(client: GatedClient, rule: GateRule | null): Promise<void> {
     if (client.hasLostReply) return resetSocket(client.connection.dialler);
 
@@ -149,7 +153,8 @@ export class QueryGate {
       if (rule.holds === 'old' && isNewerThanRule) return;
       if (client.isReadOnly === undefined) watchReplies(client, dialled);
 
-      // The number has to be read now. The proxy declines TLS itself, so the next request can come while this one waits.
+      // Read the count before `#inspect` waits. The proxy itself answers a request for TLS, so the client may send its
+      // next request while this one is still corked.
       const request = {
         kind: findRequestKind(chunk),
         bytes: chunk.length,
@@ -223,7 +228,10 @@ export class QueryGate {
     if (number === 1 && !isCancel) tally.logins += 1;
   }
 
-  /** The first byte of the reply shows that the node has got the request, so that a reset can no longer prevent its work. */
+  /**
+   * Lets the request through, and drops its reply. It counts as held only at the first byte of that reply, because an
+   * earlier reset of the connection could still keep the node from running it.
+   */
   #loseReply(client: GatedClient, { number }: SeenRequest, dialled: Socket): void {
     const tally = this.#tally;
     client.hasLostReply = true;
@@ -232,7 +240,10 @@ export class QueryGate {
     dialled.once('data', () => (tally.held += 1));
   }
 
-  /** The session at the node ends too, or a blocking read there could take a job that its client never gets. */
+  /**
+   * Drops all packets of an open connection. It also ends the session at the node, where a blocking read could
+   * otherwise take a job from a queue that its client never gets.
+   */
   async #sever(client: GatedClient, rule: GateRule): Promise<void> {
     const { connection } = client;
     if (await isProbe(client, rule)) return;
@@ -255,7 +266,10 @@ export class QueryGate {
     return [{ forMs, isLogin: wait.isLogin, heartbeatBytes: requests.heartbeatBytes, loss }];
   }
 
-  /** The node has to free the locks of a client that gives up. It must not get the request, which might take a job from a queue. */
+  /**
+   * The client has closed its connection. If it was hanging, both sockets are destroyed: the node then frees the
+   * client's locks, and never gets the corked request, which might take a job from a queue.
+   */
   #forget(client: GatedClient): void {
     this.#clients.delete(client);
     if (client.wait === undefined && !client.isDropped) return client.connection.holdReplies(false);
@@ -274,7 +288,7 @@ function watchReplies(client: GatedClient, dialled: Socket): void {
   dialled.on('data', (reply: Buffer) => (client.isReadOnly ||= reply.includes("-READONLY You can't write")));
 }
 
-/** The last step of a login has a new kind each time, but keeps its number. */
+/** The same place in the connection counts too, because the last step of a login has another kind each time. */
 function isAlike(a: SeenRequest, b: SeenRequest): boolean {
   return a.kind === b.kind || a.number === b.number;
 }

@@ -8,6 +8,7 @@ import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods } from './message.ts';
 
 export interface ProxyReads {
+  /** `allow` has the patterns of `--allow`: the statements whose reads may be stale. */
   start(allow: readonly string[]): Promise<null>;
   /** Waits for the reads that the leader still repeats. */
   stop(): Promise<ReadReport>;

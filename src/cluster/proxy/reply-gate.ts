@@ -7,7 +7,10 @@
  * is still in the gate, and is dropped. The gate is then shut: `SET c` still runs, and then the connection breaks.
  */
 
-/** Each wait slows a client that does not pipeline. So a connection waits 10 ms at first, then 1 ms, and then not at all. */
+/**
+ * How long the client has to be quiet. Each wait slows a client that does not pipeline. So the first 10 waits of a
+ * connection take 10 ms, those up to the 200th take 1 ms, and later ones no time.
+ */
 const waits = [
   { count: 10, ms: 10 },
   { count: 200, ms: 1 },
@@ -34,8 +37,9 @@ export class ReplyGate {
   #sinceMs = 0;
   #finishedWaits = 0;
   #timer: NodeJS.Timeout | undefined;
+  /** Set while the gate is shut. */
   #finish: (() => void) | null = null;
-  /** The commit at which the trap fired has not travelled alone. */
+  /** The commit at which the trap fired was a part of a pipeline. */
   #isPipeline = false;
 
   constructor(connection: GatedConnection) {
@@ -73,7 +77,7 @@ export class ReplyGate {
 
   /**
    * Drops all replies, because the trap has fired. `hasMore`: further requests wait. `finish` is called when the client is
-   * quiet, with null if the commit has travelled alone. `isFirst`: no commit of the pipeline came before it.
+   * quiet, with null if the commit was in no pipeline. `isFirst`: no commit of the pipeline came before it.
    */
   shut(hasMore: boolean, finish: (pipeline: { readonly isFirst: boolean } | null) => void): void {
     const isFirst = this.#heldCommits === 0;
@@ -93,7 +97,7 @@ export class ReplyGate {
     finish?.();
   }
 
-  /** Starts the time again for which the client has to be quiet. */
+  /** Restarts the timer that runs while the client is quiet. */
   #wait(): void {
     clearTimeout(this.#timer);
     const finishedWaits = this.#connection.isInBatch() ? 0 : this.#finishedWaits;

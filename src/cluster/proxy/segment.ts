@@ -25,6 +25,7 @@ export class Segment implements TrafficCount {
     this.end = end;
   }
 
+  /** The number of frames that begin in it. */
   get frames(): number {
     return this.#counts.reduce((sum, [trafficClass, count]) => sum + (isFrame(trafficClass) ? count : 0), 0);
   }

@@ -180,7 +180,9 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
       const segment = new Segment(bytes, false, null);
       scanner.scan(bytes, segment);
       segment.endsMessage = scanner.frames?.betweenMessages ?? true;
-      // Loss may stall a stream that is not ours. Our own frames come here only while no fault can lose them.
+
+      // `sent.bytes` is what packet loss can hit, which stalls a stream of a foreign protocol. It is 0 for replab's own
+      // frames, because they are added as chunks only while no fault can lose them.
       const isForeign = scanner.frames === null || scanner.frames.garbage;
       const sent = {
         class: null,

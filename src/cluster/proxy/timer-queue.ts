@@ -41,8 +41,8 @@ export class TimerQueue {
     this.#timer = null;
     this.#timerAt = Infinity;
     const now = performance.now();
-    // The due targets are collected first. So a target that sets itself again for now lets the sockets have their turn
-    // before.
+    // Collect the due targets before any fires. A target that asks to fire again at once then waits for the next timer,
+    // so that it cannot starve the sockets.
     const due: { readonly at: number; readonly target: Timed }[] = [];
     for (let first = this.#heap.peek(); first !== undefined; first = this.#heap.peek()) {
       if (first.at > now + slackMs) break;

@@ -1,9 +1,9 @@
 import { messageClasses, type MessageClass } from '../../replication/messages/message-class.ts';
 
 /**
- * The kinds of traffic that a fault's hits are counted by: the class of a frame between nodes, or the requests and
- * replies of clients. Those are counted in chunks as they arrive, since the proxy does not parse the protocol of
- * clients. For the same reason, all traffic between the nodes of a real engine counts as `chunk`.
+ * The classes by which a fault counts the traffic that it has affected. A frame between built-in nodes has the class of
+ * its message. All other traffic is counted unparsed, once for each chunk that a socket delivers: as `request` or
+ * `reply` on a client's connection, and as `chunk` between the nodes of a real engine.
  */
 export type TrafficClass = MessageClass | 'request' | 'reply' | 'chunk';
 
