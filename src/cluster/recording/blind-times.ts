@@ -46,6 +46,8 @@ export function findBlindTimes(
     const hasRunUnrecorded = between.some(({ name, tMs }) => name === 'started' && tMs * 1000 > ranUntilUs);
     if (hasRunUnrecorded) blind.push({ fromUs, toUs, isFailure: true });
     else if (ranUntilUs > fromUs) {
+      // A killed or running process lacks its newest records. A longer silence means that the recording has failed,
+      // unless the process was paused, or the cluster was down until a later `up`.
       const silentUs = Math.min(ranUntilUs, (events.at(-1)?.tMs ?? 0) * 1000) - fromUs;
       const mayHaveStoodStill = between.some(({ name }) => name === 'paused' || name === 'up');
       blind.push({ fromUs, toUs: ranUntilUs, isFailure: silentUs > maxLateUs && !mayHaveStoodStill });

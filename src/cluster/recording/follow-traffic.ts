@@ -28,11 +28,11 @@ export interface FollowedTraffic extends NodeTraffic {
   readonly atMs: number;
   /** A poll skips records if there are too many. None has been skipped since this time. */
   readonly wholeFromMs: number;
-  /** The links, as `n1 n3`, on which more messages have waited than the poll has. */
+  /** The links, as `n1 n3`, on which more than `maxWaiting` messages have waited. `messages` lacks the later ones. */
   readonly fullLinks?: ReadonlySet<string>;
 }
 
-/** Each poll handles all waiting messages again. More than these wait on a link only under load. */
+/** How many old messages that are still under way are kept for each link. Each poll has to handle them all again. */
 export const maxWaiting = 200;
 
 export class TrafficFollower {

@@ -66,7 +66,7 @@ export class OperationIndex {
   }
 
   findWrite({ at, key, value }: CarriedWrite, shard: number, sentMs: number): OperationRef | null {
-    // Where positions count for each part of the keys, several keys have the same position.
+    // The key has to match too, because the leaderless mode numbers the writes of each key partition separately.
     const positioned = this.#byPosition.get(shard === 0 ? at : `${shard}=${at}`);
     const found = positioned?.find(
       (entry) => entry.startMs <= sentMs && (key === undefined || entry.key === key),

@@ -185,7 +185,7 @@ function readBatches<R>(files: readonly JournalFile[]): Batches<R> {
   const batches: Batch<R>[] = [];
   let isDamaged = false;
   for (const { path } of files) {
-    // A file that cannot be read leaves a hole between the batches, and the reader reports that.
+    // A file that cannot be read leaves a hole between the batches, which `findBlindTimes` detects.
     for (const line of splitLines(readBytesOrNull(path) ?? Buffer.alloc(0))) {
       const batch = parseBatch<R>(line);
       if (batch === null) isDamaged = true;

@@ -25,7 +25,7 @@ export interface Recording {
   readonly snapshots: readonly Snapshot[];
   /** In the order in which they began. */
   readonly histories: readonly RecordedHistory[];
-  /** The commits that the logs of old leaders had after their forks. */
+  /** The commits that failovers have dropped, because the old leader had them and the new one did not. */
   readonly drops?: readonly FailoverDrop[];
   /** The parts that are missing and the reasons, one sentence each. */
   readonly gaps: readonly string[];

@@ -169,7 +169,7 @@ export function findEndMs({ arrivedMs, goneMs }: PassingMessage): number {
   return arrivedMs ?? goneMs ?? Infinity;
 }
 
-/** Whether a screen animates the message: it carries writes, or it is of a user's program, whose writes replab cannot tell. */
+/** Whether a screen animates the message: it carries writes, or is from a user's own nodes and may carry some. */
 export function isFollowed({ count, class: name }: PassingMessage): boolean {
   return count > 0 || name === 'custom';
 }
