@@ -1,15 +1,15 @@
 /** Variables of the environment. Null removes one. */
 export type Variables = Readonly<Record<string, string | null>>;
 
-/** The variables in which the programs of users look for a server of an engine. */
+/** The environment variables, such as `REDIS_URL`, in which users' programs look for a server of an engine. */
 export interface ClientVariables {
-  /** The name of the one that holds the URL. */
+  /** The name of the variable that holds the URL. */
   readonly url: string;
   /** The words for the engine in the names of variables and in the schemes of URLs, also those that only a driver uses. */
   readonly words: readonly string[];
   /** The port at which its servers usually listen. */
   readonly defaultPort?: string;
-  /** Those of the engine's own client. `saveFile` keeps a file with the cluster, and returns its folder. */
+  /** The variables for the engine's own client. `saveFile` stores a file with the cluster, and returns its folder. */
   list?(login: ClientLogin, saveFile: (name: string, text: string) => string): Variables;
 }
 
@@ -25,7 +25,7 @@ export const respVariables: ClientVariables = {
     REDIS_PORT: port,
     REDIS_PASSWORD: password || null,
     REDISCLI_AUTH: password || null,
-    // The first wins over REDISCLI_AUTH, and the second does not fit this password.
+    // The user's own VALKEYCLI_AUTH would win over REDISCLI_AUTH, and their user name would not fit this password.
     VALKEYCLI_AUTH: null,
     REDIS_USERNAME: null,
   }),

@@ -24,7 +24,7 @@ export interface Driver {
    * error of the server is an outcome; a follower that does not forward writes refuses them with `not-leader`.
    */
   run(op: Op, context: DriverContext): Promise<DriverOutcome>;
-  /** A read that begins after this call shows the log at least up to `point`. It is null while the server has no data. */
+  /** The server's role and log position. A later read sees at least `point`, which is null without data. */
   locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint | null }>;
   /**
    * All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. Rows
@@ -36,7 +36,7 @@ export interface Driver {
   scanTables?(request: ScanRequest): Promise<void>;
   /** A server that keeps revisions has this in place of `readContents`. */
   readonly ownCopy?: OwnCopyReader;
-  /** The same walk, in the form in which `sweep` compares runs. Only an engine with traps needs it. */
+  /** Like `readContents`, but in the form in which `sweep` compares runs. Only an engine with traps needs it. */
   readStoredData?(only?: DataChoice, readTable?: ReadTable): Promise<StoredData>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
   readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string>;
@@ -70,7 +70,7 @@ export interface DriverContext extends Pick<Request, 'client' | 'level' | 'repli
   readonly members: readonly NodeId[];
   /** The read may show the server's own state, whatever `read-level` is. */
   readonly isLocal: boolean;
-  /** When the server must end a statement of SQL, as `performance.now()`. A closed connection alone does not end it. */
+  /** The deadline of an SQL statement, as `performance.now()`. Closing the connection would not cancel it. */
   readonly sqlEndMs?: number;
 }
 
@@ -110,7 +110,7 @@ export interface EngineContents {
 /** Data that replab could not read. They are neither equal nor different. */
 export interface UnreadPart {
   readonly name: string;
-  /** In the words of the server, if it has refused. */
+  /** The server's error message, if it has refused the read. */
   readonly reason: string;
   /** The key that must be left out of the comparison, or a test for several. */
   readonly keys?: string | ((key: string) => boolean);

@@ -76,9 +76,9 @@ export interface Engine {
   };
   readonly variables: ClientVariables;
   readonly urlForms?: UrlForms;
-  /** The dropped changes that `lost` and `run` can name after a failover. */
+  /** What `lost` and `run` can name of the commits that a failover drops: `the rows in the WAL of the old leader`. */
   readonly drops?: string;
-  /** Matches each `name=value` of `--config` with which a follower can lack a write whose position it has. */
+  /** Matches each `name=value` of `--config` with which a follower can pass a write's position without applying it. */
   readonly filters?: RegExp;
   /** The nodes that report which other nodes they suspect to be down. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
@@ -100,7 +100,7 @@ export interface Engine {
   readonly loadReloader?: () => Promise<WhileLoading>;
 }
 
-/** Lets the servers load their data again until `work` has ended. Their connections stay open. */
+/** Keeps the servers busy reloading their data until `work` has ended. Their connections stay open. */
 export type WhileLoading = (
   leader: Endpoint,
   followers: readonly Endpoint[],

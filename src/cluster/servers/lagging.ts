@@ -30,7 +30,7 @@ export function delaysHeartbeats({ by, only }: Lagging): boolean {
   return by === 'link' && only === undefined;
 }
 
-/** The settings that the faults in force require of a server. */
+/** The settings that a server needs under the present lags and slow links. */
 export interface ServerPace {
   /** In ms. Absent: it applies each write at once. */
   readonly applyDelay?: number | 'paused';

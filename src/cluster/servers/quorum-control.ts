@@ -35,7 +35,7 @@ export interface QuorumControl extends ServerControl<QuorumStatus> {
   createKeySpace(): Promise<void>;
   listVersions(): Promise<ByPart<HeldVersions>>;
   /**
-   * Those of the `wanted` keys that this server should keep, but for which it lacks a version and all that replace it.
+   * The `wanted` keys that this server should keep, but for which it has neither a wanted version nor its successor.
    * `hasCatalog` is false if it also lacks other data, such as the definition of a database.
    */
   findLacking(
@@ -51,7 +51,7 @@ export interface QuorumControl extends ServerControl<QuorumStatus> {
 
 /** A reset in which all servers keep running. */
 export interface InPlaceEmptying {
-  /** `empty` is exact if all servers give the same text. Null: this one has state that `empty` would leave. */
+  /** `empty` is as good as new disks if all servers give the same text. Null: this one has state that would remain. */
   readFingerprint(): Promise<string | null>;
   empty(): Promise<void>;
 }

@@ -1,6 +1,6 @@
-/** The forms that the clients of an engine accept beside a URL with one host. */
+/** The connection strings that the clients of an engine accept besides a URL with one host, such as a JDBC URL. */
 export interface UrlForms {
-  /** The query that makes a client choose among several hosts. Without it, clients take a list of URLs. */
+  /** The URL parameters that make a client pick one of several hosts by its role. Absent: it takes a list of URLs. */
   readonly hostQuery?: QueryByRole;
   /** True if its driver for Go takes `USER:PASSWORD@tcp(HOST:PORT)/DATABASE`, and no URL. */
   readonly hasGoForm?: boolean;

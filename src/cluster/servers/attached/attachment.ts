@@ -12,8 +12,8 @@ import type { ServerView } from '../server.ts';
 export const ownKeyPrefix = 'replab:';
 
 /**
- * Servers may quote the login in their errors. A password that could be a part of their own text is hidden only in
- * quotes, because the gap in a known sentence would give it away.
+ * Removes the user and the password from a server's error message. A password that could be an ordinary word is hidden
+ * only where it stands in quotes: a word that is missing from a well-known message would give the password away.
  */
 export function hideLogin(text: string, { user, password }: Endpoint): string {
   // Redis repeats the first bytes of a command that it does not know, and that may be AUTH.

@@ -44,9 +44,9 @@ export async function contactServers(
   contact: Contact,
 ): Promise<{ readonly attached: Attachment; readonly absent: readonly string[] }> {
   const { spec, mayWrite, timeoutMs } = contact;
-  // This ends before the command does, so that the error can name the server.
+  // The deadline comes before the command's own timeout, so that the error can name the silent server.
   const deadline = AbortSignal.timeout(Math.ceil(Math.max(0.8 * timeoutMs, timeoutMs - 1000)));
-  // If one server works, a silent one must leave time for the start of the supervisor.
+  // Once a server works, the silent ones get only a third of the time more, so that the supervisor can still start.
   const anyWorks = Promise.withResolvers<void>();
   const giveUpOnSilent = new AbortController();
   void anyWorks.promise
@@ -79,7 +79,7 @@ export async function contactServers(
   if (needsTable) {
     const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${leaders.size} do`;
     if (leaders.size !== 1) throw new ReplabError('attach-failed', { detail });
-    const { id, endpoint } = visits.find((one) => leaders.has(one.id))!;
+    const { id, endpoint } = visits.find((visit) => leaders.has(visit.id))!;
     const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, deadline, (driver) =>
       driver.createKeyTable!(),
     );
@@ -96,25 +96,28 @@ function chooseEndpoints(servers: readonly UrlServer[], visits: readonly Visit[]
   const { user, password } = visits.find(({ failure }) => failure === null)!.endpoint;
   return Object.fromEntries(
     visits.map(({ id, endpoint, failure }, i) => {
-      const others = failure === null ? [] : servers[i]!.fallbacks.map((one) => one.endpoint);
+      const others = failure === null ? [] : servers[i]!.fallbacks.map((fallback) => fallback.endpoint);
       return [
         id,
-        others.find((one) => user !== null && one.user === user && one.password === password) ?? endpoint,
+        others.find((login) => user !== null && login.user === user && login.password === password) ??
+          endpoint,
       ];
     }),
   );
 }
 
-/** One server under two names would look like two leaders. */
+/** Throws if two URLs resolve to the same address and port. One server under two names would look like two leaders. */
 async function refuseDoubles(servers: readonly Endpoint[]): Promise<void> {
   const resolved = servers.map(async (server) => {
-    // The login reports a name that does not exist.
+    // A host name that does not resolve is reported later, by the login.
     const found = await lookup(server.host, { all: true }).catch(() => []);
     return { server, addresses: found.map(({ address }) => `${normalizeHost(address)} ${server.port}`) };
   });
   const all = await Promise.all(resolved);
   for (const [i, { server, addresses }] of all.entries()) {
-    const same = all.slice(0, i).find((other) => other.addresses.some((one) => addresses.includes(one)));
+    const same = all
+      .slice(0, i)
+      .find((other) => other.addresses.some((address) => addresses.includes(address)));
     if (same !== undefined)
       throw usageError(
         'attach',

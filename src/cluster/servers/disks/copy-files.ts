@@ -26,12 +26,14 @@ export async function copyFiles(from: string, to: string): Promise<number> {
     bytes += entry.size;
     return false;
   };
-  // Otherwise a relative link would point into the original, which may be removed.
+  // Without `verbatimSymlinks`, a relative link would point into the original, which may be removed.
   await cp(from, to, { recursive: true, filter, verbatimSymlinks: true });
-  const left = files.values();
-  const copyLeft = async (): Promise<void> => {
-    for (const [original, copy] of left) await copyFile(original, copy, newFileCopyMode);
+
+  // The workers share one iterator, so each takes the next file that no other has taken.
+  const uncopied = files.values();
+  const runWorker = async (): Promise<void> => {
+    for (const [original, copy] of uncopied) await copyFile(original, copy, newFileCopyMode);
   };
-  await awaitAll(Array.from({ length: copiesAtOnce }, copyLeft));
+  await awaitAll(Array.from({ length: copiesAtOnce }, runWorker));
   return bytes;
 }

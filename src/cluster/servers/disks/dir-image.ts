@@ -9,7 +9,7 @@ export type DirImage = ReadonlyMap<string, Buffer | null>;
 
 export type ImageTarget = Pick<ServerNode, 'dir' | 'durability' | 'signal'>;
 
-/** A call takes far longer through the pool of threads. So the calls block, and other work runs after this many files. */
+/** Synchronous file calls are far faster than the thread pool. They yield to the event loop after this many files. */
 const filesPerTurn = 32;
 
 /** No program may write in the directory meanwhile. */

@@ -1,6 +1,8 @@
 /**
- * Servers without a leader would merge a disk from before a reset with the newer ones. CouchDB then has two files for one
- * database, and hides the documents of one on all nodes. So each disk says to which incarnation of the cluster it belongs.
+ * Marks each disk, a server's data directory, with its incarnation: the id of the cluster's data, which `reset` renews.
+ *
+ * Servers without a leader would merge a restored disk from before a reset with the newer ones. CouchDB then has two
+ * files for one database, and hides the documents of one on all nodes. The mark lets replab refuse such a disk.
  */
 import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';

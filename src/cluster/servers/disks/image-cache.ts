@@ -1,6 +1,7 @@
 /**
- * Keeps images of directories in the user's cache. Each is one file that begins with a checksum and appears by a rename,
- * so no lock and no sync is needed. A cache that cannot be used is like an empty one.
+ * Caches new data directories, such as the result of `initdb`, for later clusters. Each is stored as one file, its
+ * image. That begins with a checksum, and is written as a draft and then renamed, so it needs no lock and no fsync.
+ * A cache that cannot be used is like an empty one.
  */
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
@@ -13,7 +14,7 @@ import { whyNotPrivate } from '../../state/trust.ts';
 import { findCacheRoot, openCacheDir } from '../../state/cache-root.ts';
 import type { DirImage } from './dir-image.ts';
 
-/** The drafts of killed processes count too, so they leave in their turn. */
+/** Drafts that killed processes have left count too, so they are evicted like old images. */
 const maxFiles = 6;
 const sumBytes = 4;
 
@@ -46,7 +47,7 @@ export async function cacheImage(name: string, image: DirImage): Promise<void> {
   }
 }
 
-/** Throws unless only this user can have written there: an image decides who may log in. */
+/** Throws if another user could have written there, because a data directory decides who may log in to its server. */
 function openCache(): string {
   const cache = join(findCacheRoot(process.env), 'data');
   openCacheDir(cache, whyNotPrivate);
@@ -62,7 +63,7 @@ async function makeRoom(cache: string): Promise<void> {
   for (const { path } of files.slice(maxFiles - 1)) await rm(path, { force: true });
 }
 
-/** `serialize` writes an object only once, and the three databases of a new PostgreSQL have the same files. */
+/** Gives equal files one buffer, which `serialize` writes once. The three databases of a new PostgreSQL have many. */
 function shareEqualFiles(image: DirImage): DirImage {
   const seen = new Map<number, Buffer>();
   const share = (bytes: Buffer): Buffer => {

@@ -52,13 +52,13 @@ export function openResp(address: string, asApp = false): RespConnection {
   return speakResp(createConnection({ host: address.slice(0, split), port, noDelay: true }), { asApp });
 }
 
-/** The options for servers that keep any bytes, and that may need TLS. */
+/** The options for real servers, whose values may be binary, and which may need TLS. */
 interface RespWire {
-  /** The stream inside the TCP connection. */
+  /** The TLS stream on top of the socket, if there is one. */
   readonly stream?: Socket;
   /** Arguments and bulks have one character for each byte. */
   readonly isBinary?: boolean;
-  /** Leaves out the mark of replab's own connections, so that traps can hit this one. */
+  /** Poses as a user's program. Traps, the faults that wait for a commit, ignore replab's own connections. */
   readonly asApp?: boolean;
 }
 
@@ -123,7 +123,7 @@ export function speakResp(
         const timer = setTimeout(() => end('silent', connectionEndings.lateReply), withinMs);
         pending.push({ prefaces: prefaces.length, settle: resolve, timer });
 
-        // The case of the first command, as in `pInG`, tells the proxy that the connection is replab's own.
+        // The letter case of the first command, as in `pInG`, tells the proxy that the connection is replab's own.
         const commands = [...prefaces, args];
         if (needsMark) commands[0] = commands[0]!.map((word, i) => (i === 0 ? markAsOwn(word) : word));
         needsMark = false;

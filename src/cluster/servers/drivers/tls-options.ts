@@ -12,7 +12,7 @@ export function buildTlsOptions(tls: TlsSettings): ConnectionOptions {
   if (!contexts.has(id)) {
     const ca =
       tls.ca ?? (verifies ? [...new Set([...getCACertificates(), ...getCACertificates('system')])] : []);
-    // Node.js reads only the first list of a text.
+    // Node.js reads only the first certificate revocation list of a PEM text, so the text is split.
     const crl = tls.crl?.match(/-----BEGIN X509 CRL-----[^-]+-----END X509 CRL-----/g) ?? tls.crl;
     contexts.set(id, createSecureContext({ ca, crl, cert, key, minVersion, maxVersion }));
   }

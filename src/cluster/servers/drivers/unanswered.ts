@@ -1,6 +1,6 @@
 /**
- * The reason why there is no answer. After `unreachable` and `late` it is certain that the node did not get the
- * request. `serverError`: the words with which a real server has refused or ended the connection.
+ * Why a request has no reply. After `unreachable` and `late`, the node has certainly not got it. After `silent` (a
+ * timeout) and `lost` (the connection has ended), it may have run. `serverError` is a real server's error message.
  */
 export type Unanswered =
   | { readonly type: 'unreachable'; readonly detail: string; readonly serverError?: string }
@@ -9,7 +9,7 @@ export type Unanswered =
   | { readonly type: 'silent' }
   | { readonly type: 'lost'; readonly detail: string; readonly serverError?: string };
 
-/** The reasons with which replab's clients end a connection. An error with one of them means silence, and no refusal. */
+/** The error messages of replab's own clients for a connection that has ended. None is an error of the server. */
 export const connectionEndings = {
   byServer: 'the server closed the connection',
   byNode: 'the node closed the connection',

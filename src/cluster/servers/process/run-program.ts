@@ -16,8 +16,8 @@ interface Surroundings extends RunOptions {
 }
 
 /**
- * Returns the output of a program. If it fails, the error has the end of its messages. Each `up` comes here, and execa
- * takes longer to load than most of these programs run.
+ * Runs a program, and returns its output. If it fails, the error has its last three lines. This does not use execa,
+ * which takes longer to load than most of these programs run, and would slow down each `up`.
  */
 export async function runProgram(
   command: readonly string[],

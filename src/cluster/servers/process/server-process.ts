@@ -54,7 +54,7 @@ export interface ServerWorld extends Pick<ServerNode, 'awaitNode' | 'findNode'> 
   readSetting(node: NodeId): ServerSetting;
   linkPortOf(node: NodeId): number;
   reaches(a: NodeId, b: NodeId): boolean;
-  /** The start of a follower may rewind or replace its log. */
+  /** The last chance to read a node's old log, because its start as a follower may rewind or replace that. */
   beforeFollowing?(node: NodeId): Promise<void>;
   planStart(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads' | 'isFirstStart'>;
 }
@@ -136,7 +136,7 @@ export class ServerProcess implements NodeProcess {
     this.#child.stdin!.end(scriptOf(commands));
     if (recipe.awaitServices !== undefined) await within(recipe.awaitServices(node), answerMs);
 
-    // Servers that elect their leader may answer only after they have talked to each other.
+    // Let the other nodes in first, because servers that elect their leader may answer only after they have talked.
     const { server: _, ...ofPeers } = node.ports;
     this.#start.onServices?.(ofPeers);
     await awaitAnswer(prober.control, recipe, node);
@@ -270,11 +270,11 @@ export class ServerProcess implements NodeProcess {
 
   async #cleanUp(why: string): Promise<void> {
     this.#serves = false;
-    // The wait for the other processes may be long, and the server is gone already.
+    // Refuse clients at once: the server is gone, but the wait for its child processes below may be long.
     void this.#start.admitClients?.(false);
     this.#ended.abort(new BootError(why, null));
     this.#prober?.control.close();
-    await withProcesses(() => this.#dying.map((one) => killIdentity(one, 'SIGKILL')));
+    await withProcesses(() => this.#dying.map((identity) => killIdentity(identity, 'SIGKILL')));
     await waitGone(this.#dying, stopMs);
     if (this.#running !== null) await this.#world.recipe.cleanUp?.(this.#running.dir).catch(console.error);
   }

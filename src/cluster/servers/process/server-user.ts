@@ -21,7 +21,7 @@ const nobodyId = 65534;
 /** Root appears as another user in a namespace, and still owns its files. */
 const inNamespace = ['unshare', '--user', `--map-user=${nobodyId}`, `--map-group=${nobodyId}`];
 
-/** Containers often forbid namespaces. The capability lets the user through the state directory, which is root's alone. */
+/** For containers that forbid namespaces. `dac_override` lets `nobody` enter the state directory, which is root's. */
 const asNobody = [
   'setpriv',
   `--reuid=${nobodyId}`,
@@ -37,7 +37,7 @@ const keepingAccess = [...asNobody, '--securebits=+no_setuid_fixup'];
 export async function chooseServerUser({
   refusesRoot,
 }: Pick<ServerRecipe, 'refusesRoot'>): Promise<ServerUser> {
-  // A change of the user clears the signal for the parent's death, so that comes last.
+  // A change of the user clears the parent-death signal, so the command that sets this signal comes last in the prefix.
   const diesWithParent = parentDeathCommand() ?? [];
   if (refusesRoot !== true || process.getuid?.() !== 0)
     return { prefix: diesWithParent, adopt: async () => {} };

@@ -8,7 +8,7 @@ import { hideLogin } from '../attached/attachment.ts';
 import type { UrlServer } from './url-parts.ts';
 import { connectionEndings } from '../drivers/unanswered.ts';
 
-/** A URL can allow several logins. If the first fails, this tries each fallback for its error, and else throws that error. */
+/** If the URL's first login fails, tries the fallbacks that match its error. If none works, throws that first error. */
 export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) => Promise<T>): Promise<T> {
   try {
     return await open(server.endpoint);
@@ -27,7 +27,7 @@ export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) =
 
 /** The error message of the server or the system, without the login, and with what replab knows about the cause. */
 export function describeServerError(error: unknown, { endpoint, hint }: UrlServer): string {
-  // The message of OpenSSL has its source file too. That of a name with several addresses is empty.
+  // OpenSSL wraps its reason in codes and a source file. An error for a host with several addresses has only a code.
   const { code, message } = error as NodeJS.ErrnoException;
   const reason = /:SSL routines:\w*:([^:]+)/.exec(message)?.[1] ?? (message || String(code));
   const text = hideLogin(reason, endpoint).replace(/[.:\s]+$/, '');
@@ -39,7 +39,7 @@ export function describeServerError(error: unknown, { endpoint, hint }: UrlServe
 
 function guessCause(text: string, { tls }: Endpoint): string | undefined {
   if (text.endsWith('no encryption') && tls === undefined) return 'sslmode=disable forbids TLS';
-  const hasHungUp = [connectionEndings.byServer, connectionEndings.byNode].some((one) => text.includes(one));
+  const hasHungUp = [connectionEndings.byServer, connectionEndings.byNode].some((end) => text.includes(end));
   if (!hasHungUp && !/ECONNRESET|hang up|Parse Error|alert.*certificate/.test(text)) return undefined;
   if (tls === undefined) return 'the server may need TLS, or another scheme in the URL';
   return tls.cert === undefined
