@@ -155,8 +155,8 @@ export async function greetClusters(
   root: string,
   withinMs = listTimeoutMs,
 ): Promise<readonly ClusterSummary[]> {
-  const all = await Promise.all(listClusters(root).map((one) => greetUntilSettled(one, withinMs)));
-  return all.filter((one) => one !== null);
+  const all = await Promise.all(listClusters(root).map((entry) => greetUntilSettled(entry, withinMs)));
+  return all.filter((summary) => summary !== null);
 }
 
 /** Tries again until the supervisor answers or the cluster has another state. Null when the cluster no longer exists. */

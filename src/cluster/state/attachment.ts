@@ -8,7 +8,7 @@ export interface Endpoint {
   readonly host: string;
   readonly port: number;
   readonly user: string | null;
-  /** Other users of the machine can reach every port, so servers that can ask for a password do. */
+  /** The servers that replab starts get one if they support it, because other local users can reach every port. */
   readonly password: string | null;
   readonly database: string | null;
   /** Only servers that replab did not start have these two. */
@@ -25,7 +25,7 @@ export interface TlsSettings {
   /** The host in the certificate. */
   readonly name: string;
   readonly verifies: boolean;
-  /** The check covers only the signature of the certificate. */
+  /** Verifies the signature of the certificate, but not its host name, as `sslmode=verify-ca` does. */
   readonly takesAnyName?: boolean;
   /** These four are texts in PEM format. Without `ca`, the authorities of Node.js and of the system count. */
   readonly ca?: string;

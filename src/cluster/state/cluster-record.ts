@@ -96,7 +96,7 @@ export interface BaselineRecord {
   /** The nodes whose disks were saved, and the regions that they had. */
   readonly nodes: readonly NodeId[];
   readonly regions: Readonly<Record<NodeId, string>>;
-  /** A reset can be in place while the servers have these: see `InPlaceReset`. */
+  /** A hash of what each server cannot restore while it runs. While all match, a reset needs no restart. */
   readonly fingerprints: Readonly<Record<NodeId, string>> | null;
   /** The last `life` that began with the baseline. */
   readonly life: string;
@@ -236,8 +236,8 @@ function parseRecord(value: unknown): ReadRecord {
 }
 
 function findNewerFormat(formats: unknown): string | undefined {
-  const found = Array.isArray(formats) ? formats.filter((one) => typeof one === 'string') : [];
-  return found.find((one) => lineFormats.some((known) => isNewerFormat(one, known)));
+  const found = Array.isArray(formats) ? formats.filter((format) => typeof format === 'string') : [];
+  return found.find((format) => lineFormats.some((known) => isNewerFormat(format, known)));
 }
 
 /** Adds fields that older versions did not write: they had one shard, and their token also identified the data. */
@@ -245,7 +245,8 @@ function addMissingFields(record: ClusterRecord): ClusterRecord {
   const { shards = 1 } = record.spec as Partial<ClusterSpec>;
   const spec = { ...record.spec, shards };
   const { life: stored } = record as Partial<ClusterRecord>;
-  // A `newIncarnation` is shorter than a hash. So most commands need not load node:crypto.
+  // An id of this length comes from `newIncarnation`, and is too short for the token's hash. So most commands need not
+  // load node:crypto to compare the two.
   if (stored?.length === 2 * incarnationBytes) return { ...record, spec };
   const unnamedIncarnation = hashToken(record.token);
   const incarnation = stored ?? unnamedIncarnation;

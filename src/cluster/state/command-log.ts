@@ -1,3 +1,4 @@
+/** The log of the command lines that have run on a cluster, in `logs/commands.ndjson`. */
 import { appendFileSync, statSync } from 'node:fs';
 import * as v from 'valibot';
 import { join } from 'node:path';
@@ -16,7 +17,7 @@ export interface LoggedCommand {
   readonly endedMs: number;
 }
 
-/** A script with more commands is of no use to a reader. */
+/** Later commands are not logged, because a longer list would be of no use to people. */
 const maxBytes = 64 * 1024;
 
 function findFile(dir: string): string {

@@ -20,7 +20,7 @@ export function decodeFileName(file: string): string {
 /** The path of the file for `name` in `dir`. Version 0.1.0 did not encode names, and its files stay in use. */
 export function namedFile(dir: string, name: string, extension = ''): string {
   const [plain, encoded] = [name + extension, encodeFileName(name) + extension];
-  // Only a listing tells `Bob` from `bob` on every file system.
+  // Look for the old name in a listing, because a file system that ignores case would also find `bob` for `Bob`.
   const isPlain = plain === encoded || (decodeFileName(name) === name && listOrEmpty(dir).includes(plain));
   return join(dir, isPlain ? plain : encoded);
 }

@@ -8,8 +8,8 @@ import { clusterDir, listClusters, makePrivateDir, paths } from './state-dir.ts'
 import { parseJson } from '../../lib/parse-json.ts';
 
 /**
- * The results that `--save NAME` has kept for later expectations, one file each. Expectations use them next to the
- * fields of the snapshot, so their names must differ from those.
+ * The results of commands that `--save NAME` has kept, one file each. An expectation, a condition that a later command
+ * checks, can use such a name just like a field of the cluster's snapshot. So the two sets of names must not overlap.
  */
 export type SavedResults = Readonly<Record<string, SavedResult>>;
 
@@ -38,7 +38,7 @@ export function saveNameFault(name: string): string | null {
 /** Saves a result under a name, and replaces an earlier one. `cluster` null: the only cluster. */
 export function saveResult(root: string, cluster: string | null, name: string, result: SavedResult): void {
   const owner = cluster ?? onlyCluster(root);
-  const exists = listClusters(root).some((one) => one.name === owner);
+  const exists = listClusters(root).some((entry) => entry.name === owner);
   if (!exists) throw notSaved(name, owner, 'The cluster has no directory any more');
   const dir = paths.saved(clusterDir(root, owner));
   try {

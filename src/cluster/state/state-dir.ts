@@ -53,7 +53,7 @@ export const paths = {
   recording: (dir: string): string => join(dir, 'recording'),
   /** The histories of single commands from before each `reset`. */
   formerHistories: (dir: string): string => join(dir, 'recording', 'former'),
-  /** The memory of the mode's observer. */
+  /** What the probes of the nodes have shown and no disk may have any more, such as lost writes. */
   observed: (dir: string): string => join(dir, 'observed.json'),
   supervisorLog: (dir: string): string => join(dir, 'logs', 'supervisor.log'),
   /** Results kept by `--save`. */
@@ -298,7 +298,7 @@ export function removeTree(path: string): void {
   throw new Error(`${path} still exists after its removal`);
 }
 
-/** The names of all histories of a cluster, in the order in which they began. */
+/** The names of all histories of a cluster: those of loads in the order in which they began, and then `manual`. */
 export function historiesOf(dir: string): readonly string[] {
   try {
     return readdirSync(paths.histories(dir))

@@ -31,7 +31,7 @@ export async function strayProcesses(root: string): Promise<readonly StrayProces
   if (first.length === 0) return [];
   await wait(settleMs);
   return findStrays(root).filter(({ identity }) =>
-    first.some((one) => isSameProcess(one.identity, identity)),
+    first.some((earlier) => isSameProcess(earlier.identity, identity)),
   );
 }
 
@@ -67,8 +67,8 @@ function findStrays(root: string): readonly StrayProcess[] {
 }
 
 /**
- * True when a later supervisor has the same directory. A supervisor that runs notices this and ends, so this one is
- * paused.
+ * True when a later supervisor has the same directory. Only a paused supervisor stays in that state, because one that
+ * runs notices the loss of its directory and exits.
  */
 function isReplaced(
   { pid, startedAt }: ClusterProcess,
@@ -77,7 +77,9 @@ function isReplaced(
 ): boolean {
   const read = readRecord(dir);
   const recorded = read.type === 'record' ? read.record.supervisor.pid : pid;
-  return all.some((one) => one.pid === recorded && one.supervises === dir && one.startedAt > startedAt);
+  return all.some(
+    (other) => other.pid === recorded && other.supervises === dir && other.startedAt > startedAt,
+  );
 }
 
 interface ClusterProcess {

@@ -1,3 +1,7 @@
+/**
+ * Checks that no other user can have written to replab's directories. A cluster's record (`cluster.json`) names
+ * processes to kill and a socket to connect to, so a forged one would be dangerous.
+ */
 import { existsSync, lstatSync, realpathSync, type Stats } from 'node:fs';
 import { ReplabError } from '../control/errors/errors.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -27,7 +31,7 @@ export function whyRootUnsafe(root: string): Unsafe | null {
 
 /**
  * The reason why other users may have written at this path, and how to fix it. Null if they could not, or if nothing is
- * there. A record names processes to kill and a socket to connect to, so it must come from the user.
+ * there.
  */
 export function whyUnsafe(path: string): Unsafe | null {
   const stat = statOrNull(path);

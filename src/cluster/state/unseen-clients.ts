@@ -1,9 +1,10 @@
 /**
- * A check of a history is only valid if the history has all writes. On a real engine, other clients can write past it. For
- * example, once `replab url` has printed the password, any program may have written.
+ * A check of a history, the recorded operations of clients, is only valid if the history has all writes. On a real
+ * engine, clients can write unrecorded. For example, once `replab url` has printed the password, any program can.
  *
- * An empty file stands for each fact that rules this out, and whatever ends the fact removes the file. So a full disk, or a
- * cluster of an older release, leads to an inconclusive result, and never to a wrong one.
+ * Two facts together rule that out: the password is still secret, and all of replab's own writes were recorded. Each
+ * has an empty file, which exists while the fact holds. So a file that could not be written, or that an older release
+ * never wrote, leads to an inconclusive result, and never to a wrong one.
  */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
