@@ -195,7 +195,7 @@ function nodeInit(
     durability: spec.durability,
     mostClients: maxClients,
     recording: recorder.targetOf('node'),
-    // When the whole cluster starts, one damaged store must not stop all the other nodes.
+    // A single node checks its store before it serves. Not at `up`, where one damaged store would fail the whole start.
     auditFirst: phase === 'ready',
     conditions: conditionsOf(faults, self),
   };

@@ -36,7 +36,7 @@ export function announceConfiguration(
   );
 }
 
-/** False: the node does not run, or did not answer. */
+/** Sends a command to a node. False: the node does not run, has refused, or did not answer. */
 export async function orderReplica(
   { nodes }: OperatorDependencies,
   id: NodeId,
@@ -48,7 +48,7 @@ export async function orderReplica(
 
 /**
  * `setUp` and `set` for modes without one log, whose settings and layout are only in the record of the cluster.
- * `numbersSettings`: a change of settings also gives the layout a new number.
+ * `numbersSettings`: a change of settings also gives the layout a higher number, for nodes that ignore it otherwise.
  */
 export function keepConfiguration(
   dependencies: OperatorDependencies,

@@ -35,7 +35,7 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
   cluster.runner.onServing?.();
   if (record.now.attached === undefined) {
     await catchUp(cluster, kept, progress);
-    // A kept node may refuse to follow, for example after a split brain.
+    // With kept data, no node is required to connect: it may refuse to follow, for example after a split brain.
     await verifyLinks(cluster, kept ? [] : cluster.spec.nodes);
   } else await awaitAnswers(cluster);
 
@@ -44,7 +44,10 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
   sampler.start();
 }
 
-/** A cluster that runs elsewhere may be busy or broken, so it need not catch up. The first probes also have to log in. */
+/**
+ * Replaces `catchUp` for an attached cluster, which runs elsewhere and may be busy or broken. It only gives the servers
+ * a few rounds of probes to answer, because the first probes also have to log in.
+ */
 async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
   for (let rounds = 1; rounds <= 6; rounds += 1) {
     const { reports } = await sampler.fresh();
@@ -55,7 +58,7 @@ async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
 /** Waits until every shard is ready and its followers have caught up. `kept`: the data are from before `down --keep`. */
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
   const { nodes, sampler, events, spec, roster } = cluster;
-  // Kept data that differ stay up, so that the user can examine them. So does a user's program that has ended.
+  // With kept data, or a user's program as its nodes, a cluster that does not catch up stays up for inspection.
   const staysUp = kept || spec.program !== undefined;
   let lastLine = '';
   const findMissing = async (): Promise<string | null> => {

@@ -25,8 +25,8 @@ export interface ClusterOperator {
   /** For modes in which the nodes of the cluster decide which data each one has. No process has these disks open yet. */
   fitSavedDisks?(nexts: readonly NextDisk[], saved: readonly NodeId[]): void;
   /**
-   * For servers that start slowly: a function that removes all data while they keep running. Null if that would not be
-   * exact now.
+   * For a reset of servers that start slowly: returns a function that removes all data while they keep running. Null if
+   * the result would now differ from that of new disks.
    */
   planEmptying?(): Promise<(() => Promise<void>) | null>;
   /** Completes operations that a dead supervisor has left unfinished. Called while a cluster with kept data starts. */
@@ -39,6 +39,7 @@ export interface ClusterOperator {
   set(settings: SettingTexts, expected?: SettingTexts): Promise<Methods['set']['result']>;
   /** For modes whose replicas do not catch up by themselves. */
   repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
+  /** For Redis with Sentinels: finds those that do not name the present leader. */
   askSentinels?(): Promise<Methods['sentinels']['result']>;
   /** For modes whose followers halt at an entry that they cannot apply. */
   skip?(node: NodeId): Promise<Methods['skip']['result']>;

@@ -48,6 +48,8 @@ export function openRecordFile(dir: string, initial: ClusterRecord, lock: DirLoc
     writeRecord(dir, next);
     now = next;
   };
+
+  // Processes that start in the same turn of the event loop go into one write.
   let starting = new Map<NodeId, ProcessIdentity>();
   let noted: Promise<void> | null = null;
   const noteStarted = async (): Promise<void> => {
@@ -55,8 +57,11 @@ export function openRecordFile(dir: string, initial: ClusterRecord, lock: DirLoc
     const processes = starting;
     starting = new Map();
     noted = null;
-    change({ nodes: now.nodes.map((one) => ({ ...one, process: processes.get(one.id) ?? one.process })) });
+    change({
+      nodes: now.nodes.map((node) => ({ ...node, process: processes.get(node.id) ?? node.process })),
+    });
   };
+
   change({});
   return {
     dir,
@@ -78,7 +83,7 @@ export function openRecordFile(dir: string, initial: ClusterRecord, lock: DirLoc
       return noted;
     },
     tookDisks: (disks) =>
-      change({ nodes: now.nodes.map((one) => ({ ...one, disk: disks.get(one.id) ?? one.disk })) }),
+      change({ nodes: now.nodes.map((node) => ({ ...node, disk: disks.get(node.id) ?? node.disk })) }),
     close: () => (closed = true),
   };
 }

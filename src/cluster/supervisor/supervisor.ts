@@ -163,12 +163,12 @@ export class Supervisor implements Lifecycle {
       const cause = isEnded ? new ReplabError('stopping', { cluster: this.#cluster.spec.name }) : error;
       const why = this.claim.kept ? cause : explainFailedStart(cause, this.#cluster);
 
-      // A value with which a server does not start must not stay with kept data.
+      // Kept data get their former `--config` back, because the new one may be why a server did not start.
       const { record, kept, keptConfig: config } = this.claim;
       if (kept && config !== record.now.spec.config)
         record.tryChange({ spec: { ...record.now.spec, config: config ?? {} } });
 
-      // The start can fail before `up` has connected to get the error, and the end of the cluster removes the socket.
+      // Wait until `up` has connected and can get the error, because the end of the cluster removes the socket.
       await within(this.#isAsked.promise, askMs);
       await this.down(kept, () => {});
       throw lost ?? why;
@@ -190,7 +190,7 @@ export class Supervisor implements Lifecycle {
     this.#lost = this.claim.record.lost();
     if (this.#lost === null) return null;
     console.error(this.#lost.message);
-    // An event names its shard by a number or not at all, but the facts of an error allow more.
+    // The cast narrows `shard`: in an event it can only be a number, and in the facts of an error also another value.
     this.#cluster.events.append(
       null,
       'state-lost',

@@ -48,6 +48,7 @@ export class AddressRoutes {
       }
     }
 
+    // A stale address is pinned at the present leader too, so that new connections stay there when it fails.
     this.movesAtMs = null;
     this.#named = nodes[0] ?? named;
     const isPinned = behaviour.kind === 'stale' && behaviour.forMs > 0 && nodes.length > 0;
@@ -60,7 +61,7 @@ export class AddressRoutes {
     const ready = (roles['followers'] ?? []).filter(
       (id) => !replicas[id]?.troubles.some((word) => withoutData.includes(word)),
     );
-    // A missed probe must not send reads to the leader, where they would never be stale.
+    // Followers that have only missed a probe stay, or reads would go to the leader, where they are never stale.
     const busy = this.#followers.filter((id) => states.get(id) === 'running' && replicas[id] === undefined);
     if (ready.length > 0) this.#followers = ready;
     else if (otherWriters.length > 0) this.#followers = otherWriters;

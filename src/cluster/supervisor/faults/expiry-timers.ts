@@ -11,8 +11,8 @@ export interface ExpiryTimers {
 }
 
 /**
- * Calls `end` when an id is due, as 10 s after `cut --for 10s`. If the caller queues its changes, it should call `takeDue` only
- * when this change runs, because a command before it in the queue can still set a later time.
+ * Calls `end` when an id is due, as 10 s after `cut --for 10s`. If `end` queues its work, it should call `takeDue` only
+ * once that work runs, because a command ahead of it in the queue may still postpone the end.
  */
 export function createExpiryTimers(nowMs: () => number, end: () => void): ExpiryTimers {
   const due = new Map<string, number>();

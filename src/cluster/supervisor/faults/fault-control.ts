@@ -83,13 +83,14 @@ export class FaultControl {
     const answer = await this.#queue.run(() => this.#inject(request));
     if (isStanding === true) this.#standing = fault;
 
-    // A delay or a lag may need time to build up, and the answer waits for that. A pause (`delayMs: null`) gets no extra time.
+    // The reply waits until a delay or a lag has built up. A pause of replication (`delayMs: null`) needs no such time.
     await this.pacer.awaitDelay(answer.id);
     if (fault.kind !== 'lag') return answer;
     await this.pacer.awaitLags(fault.delayMs ?? 0);
     return { ...answer, nodes: this.pacer.viewLag(answer.id).nodes };
   }
 
+  /** Injects the lag of `up --lag` again, after a `reset` has healed it. */
   async restoreStanding(): Promise<void> {
     if (this.#standing !== null) await this.inject({ fault: this.#standing });
   }
@@ -177,7 +178,7 @@ export class FaultControl {
       ...(forMs === undefined ? {} : { forMs }),
       ...(replaced.length === 0
         ? {}
-        : { replaced: replaced.map((one) => one.id).join(' '), ...sum(replaced.map(({ hit }) => hit)) }),
+        : { replaced: replaced.map((ended) => ended.id).join(' '), ...sum(replaced.map(({ hit }) => hit)) }),
     });
     return { changed: true, event, id, text, links, connections, nodes, replaced };
   }
@@ -277,7 +278,10 @@ function viewEffects(
   return { hit: { ...hit, connections: fired, counts: { fired } }, trap };
 }
 
-/** A trap fires once, at a commit. Ask the proxy, because a client may arm the next one before the supervisor hears of it. */
+/**
+ * The ids of the traps, faults that fire once at a commit, that are spent. An equal trap then counts as a new fault.
+ * This asks the proxy, because a client may arm the next trap before the supervisor has heard that the last one fired.
+ */
 async function listFiredTraps({ proxy }: FaultDependencies): Promise<readonly string[]> {
   const { traps } = await proxy.counters();
   return Object.keys(traps).filter((id) => traps[id]!.fired !== null);

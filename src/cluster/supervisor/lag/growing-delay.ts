@@ -9,7 +9,7 @@ import { isClientEndpoint } from '../../../model/link-endpoint.ts';
 
 /** A delay that grows by this share of the time makes the gaps between heartbeats 2.5 times as long. */
 const growth = 0.6;
-/** After a stall of the supervisor, a larger step would be a silence. */
+/** Limits the step after a stall of the supervisor, because a link is silent for as long as its delay jumps. */
 const longestStepMs = 200;
 
 /** The next value of a delay that must leave no long silence on its link. */

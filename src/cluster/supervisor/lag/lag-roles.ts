@@ -20,7 +20,9 @@ export interface LagRole {
 interface LogReplica extends ReplicaReport {
   readonly leader?: NodeId | null;
   readonly copy?: object | null;
+  /** `full` once the node has joined. */
   readonly member?: string;
+  /** False while a new leader waits until a majority has its epoch. */
   readonly established?: boolean;
 }
 
@@ -53,7 +55,7 @@ export function readLagRole(
   };
 }
 
-/** True while a new leader or a new member waits until the followers have an entry of the log. */
+/** True while a new leader or a new member waits until the followers have a log entry, which a lag would hold up. */
 export function awaitsFollowers(shards: readonly ShardReport[]): boolean {
   for (const { replicas, writers } of shards) {
     for (const [id, { established, member = 'full', behind }] of Object.entries<LogReplica>(replicas)) {

@@ -1,6 +1,7 @@
 /**
- * Decides the delay that `replab lag` gives one node right now. A node that has to connect again catches up first: a handshake
- * on a delayed link takes many times the delay, and PostgreSQL calls its source only after it has applied all that it has.
+ * Decides the delay that `replab lag` gives one node right now. A node that has to connect to its source again gets no
+ * delay until it has caught up, for two reasons. A handshake on a delayed link takes many times the delay. And a
+ * PostgreSQL follower connects only after it has replayed all the log that it has, which an apply delay holds up.
  *
  *     replab lag n2 5s              delayMs 5000
  *     n2 restarts                   delayMs 0
@@ -77,7 +78,7 @@ export class NodeLag {
     const delaysOnlyData = this.#lagging.only !== undefined;
     const delaysAll = delaysHeartbeats(this.#lagging);
     if (isExempt) return false;
-    // Heartbeats in flight would hide the loss of the leader.
+    // Delayed heartbeats would keep arriving after the source is gone, and hide its loss from the node.
     if (delaysAll && !reachesSource) return false;
 
     // A lag begins at once if the user has just asked for it. Otherwise the node has to catch up first.
@@ -86,7 +87,8 @@ export class NodeLag {
       return isConnected === true && (!isBehind || steadyMs >= catchUpMs);
     }
 
-    // A lag is lifted so that a node can connect again, unless it delays no handshake, or the user has paused the link.
+    // The node lags already. If it has lost its connection, the lag is lifted so that it can connect again. That is not
+    // needed if only data are delayed, and not wanted if the user has paused the link.
     const isLinkPaused = delaysAll && this.delayMs === endlessMs;
     if (delaysOnlyData || isLinkPaused) return true;
     const hasLostConnection = isConnected === false && reachesSource && steadyMs >= lostMs;

@@ -78,7 +78,7 @@ export class Pacer {
     return set!;
   }
 
-  /** A server that starts has to catch up, so it does not get the delay of the process before it. */
+  /** The pace that a server should have. A new process has to catch up, so it does not inherit the apply delay. */
   paceOf(id: NodeId): ServerPace {
     const { pace = {}, process } = this.#sentPaces.get(id) ?? {};
     const { applyDelay: _, ...atStart } = pace;
@@ -102,7 +102,7 @@ export class Pacer {
     }
   }
 
-  /** Waits until the next write is late at all nodes that can lag now. A delay that grows gets `growMs` more. */
+  /** Waits until all nodes that can lag now do, but at most `returnMs`, plus `growMs` for a delay that still grows. */
   async awaitLags(growMs = 0): Promise<void> {
     const beganMs = performance.now();
     const isAwaited = ([id, { isInForce, isGrowing, seen }]: [NodeId, NodeLag]): boolean =>
@@ -200,7 +200,10 @@ export class Pacer {
     }
   }
 
-  /** A node that is down keeps the name of its last process, so that its followers stay late until another one leads. */
+  /**
+   * A text that changes when the node gets a new process, which lifts a lag (see `LagSituation.ends`). A node that is
+   * down keeps the text of its last process, so that its followers go on lagging until another node leads.
+   */
   #nameProcess(id: NodeId): string {
     const pid = this.#findNode(id)?.process?.identity?.pid;
     if (pid !== undefined) this.#pids.set(id, pid);
@@ -250,7 +253,7 @@ export class Pacer {
     return by === 'link' ? [{ ...fault, params: { ...fault.params, links } }] : [];
   }
 
-  /** The proxy does not see an apply delay. Its effect is the time in which a node lacked writes. */
+  /** Counts the effect of each apply delay, which the proxy cannot see: the time in which a node lacked writes. */
   #countHits(): void {
     const { hits, sampler } = this.#world;
     const passedMs = performance.now() - this.#roundAtMs;

@@ -37,8 +37,8 @@ export function createAttachedRunner(
 }
 
 /**
- * replab does not know the settings of the servers, and the defaults of `up` would be false claims. An option stays if
- * it has only one value, or if replab's clients apply it.
+ * Removes the options whose values replab cannot know for attached servers: the defaults of `up` would be false claims.
+ * An option stays if it has only one possible value, or if replab's own clients apply it.
  */
 export function keepKnownOptions(descriptor: ModeDescriptor, spec: ClusterSpec): ClusterSpec {
   const known = descriptor.options.filter(({ name, placeholder, fallback }) => {

@@ -74,7 +74,7 @@ function isUndisturbed({ record, nodes }: RunningCluster): boolean {
   return record.now.faults.length === 0 && nodes.every(({ state }) => state === 'running');
 }
 
-/** The node keeps its process and its data until the replicas no longer count on it. After an error they take it back. */
+/** The node keeps its process and data until the replicas no longer need it. After an error it is a member again. */
 export async function removeNode(
   cluster: RunningCluster,
   node: ManagedNode,

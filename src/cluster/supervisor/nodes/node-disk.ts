@@ -1,5 +1,5 @@
 /**
- * The disks of a node. A disk is a data directory, and the supervisor replaces it, but never changes it. For `kill n1 --wipe`:
+ * A node's disk is its data directory. The supervisor never changes a disk, but replaces it. For `kill n1 --wipe`:
  *
  *     1. It fills `nodes/n1/disk-2`.
  *     2. `switchDisks` writes to the cluster's record that n1 has the disk n1.2.
@@ -139,8 +139,8 @@ export class NodeDisk {
   }
 
   /**
-   * Sets whether the disk loses unsynced data when its machine dies. All data are fsynced when that begins and when a
-   * process starts, and at no other change. So a loss is exactly what was written since then, or since a checkpoint.
+   * Sets whether the fault `disk lose-unsynced` is in force. replab fsyncs the disk only when that begins, and when
+   * a process starts under it. So a kill loses exactly the writes since then, or since the store's last checkpoint.
    */
   async setLosesUnsynced(loses: boolean): Promise<void> {
     if (loses && !this.#hasLossFault) await this.#sync();

@@ -28,7 +28,7 @@ export class NodeLifecycle {
   #stateWhileDown: 'stopped' | 'killed' = 'stopped';
   /** The supervisor has asked for the end of the process, so there is no event `exited`. */
   #expectsEnd = false;
-  /** The reason with which a node has ordered the end of the last process; null without such an order, or if a new one runs. */
+  /** The reason, if the last process was killed on the order of a node (`ShutDownOrder`). Null after a new start. */
   endedBy: string | null = null;
 
   constructor(storage: NodeDisk, world: NodeDependencies, queue: SerialQueue) {
@@ -126,10 +126,11 @@ export class NodeLifecycle {
     // the frames in flight.
     const unreachable = proxy.upstream(this.#id, null);
     const { address } = this.#world.record.now;
-    // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
+    // With `--address silent` or `blackhole`, clients must not see the FIN of the dying process. So the proxy has to
+    // silence their connections before the kill.
     if (isSilencing(address?.behaviour) || isSilencing(address?.replicaBehaviour)) await unreachable;
 
-    // A snapshot can fall between the death of the process and the report of its signal.
+    // Set before the kill, because a snapshot may be taken after the death but before `#onExit` has seen the signal.
     this.#stateWhileDown = 'killed';
     await process.kill();
     const lost = isProcessOnly ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
@@ -190,7 +191,7 @@ export class NodeLifecycle {
 
   /** `rejoins`: the supervisor itself restarts the node, so that it can follow. */
   async stop(process: NodeProcess, rejoins = false): Promise<Acted> {
-    // A server closes its port some time before it ends.
+    // Refuse new clients first, because a server closes its port some time before it exits.
     const refusing = this.#admitClients(process, false);
     this.#expectsEnd = true;
     await refusing;

@@ -100,8 +100,8 @@ export class ManagedNode {
   }
 
   /**
-   * Kills this node after `afterMs`, because the node `by` has ordered that (the safety catch). The order means the process
-   * that runs now, with its present disk. So it ends nothing if the node was restarted or reset meanwhile.
+   * Kills this node after `afterMs` on the order of the node `by`, as when that has seen two leaders. The order is
+   * for the process that runs now, with its present disk. So it lapses if the node is restarted or reset meanwhile.
    */
   shutDown({ afterMs, why }: ShutDownOrder, by: NodeId): void {
     const { process, disk } = this;
@@ -122,7 +122,10 @@ export class ManagedNode {
     );
   }
 
-  /** `only`: do nothing unless this process still runs. A user may have killed or paused it meanwhile. */
+  /**
+   * The supervisor passes `only` when it restarts a server itself, to make it follow. Nothing happens then unless that
+   * process still runs, because a user may have killed or paused it meanwhile.
+   */
   restart(only?: NodeProcess): Promise<Acted> {
     return this.#queue.run(async () => {
       if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
@@ -163,7 +166,7 @@ export class ManagedNode {
       const thaw = await freeze(process);
       const copy = await this.storage.copyAs(name).finally((): unknown => thaw());
       const frozenMs = process === null ? 0 : Math.round(performance.now() - from);
-      // When the cluster goes down, frozen processes resume, so the copy may be inconsistent.
+      // Keep no copy if `down` has begun: it resumes frozen processes, so the copy may be inconsistent.
       this.#queue.refuseIfClosed();
       await copy.keep();
       const saved = { bytes: copy.bytes, frozenMs };

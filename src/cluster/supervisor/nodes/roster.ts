@@ -43,7 +43,10 @@ export class Roster {
   readonly ports: Record<string, number>;
   /** The ports of the hubs, by node and service. */
   readonly hubs: Record<NodeId, Readonly<Record<string, number>>> = {};
-  /** Runs `node add`, `node rm` and `reset` one after the other. Copies may overlap: a joining node counts for nothing. */
+  /**
+   * Runs `node add`, `node rm` and `reset` one after the other. A new node may still be copying its data when the next
+   * change begins. That is safe, because no other node counts on it yet.
+   */
   readonly changes: SerialQueue;
   readonly #world: RosterDependencies;
   #leaving: NodeId | null = null;
@@ -57,7 +60,7 @@ export class Roster {
     this.changes = new SerialQueue(() => new ReplabError('stopping', { cluster: spec.name }));
   }
 
-  /** These are the ports of links, so the node does not know that a proxy listens there. */
+  /** The members as `self` sees them. The ports are those of links, so its traffic passes the proxy unawares. */
   addressesFor(self: NodeId): MemberAddresses {
     const { nodes, regions } = this.spec;
     const portsFrom = (from: ClientEndpoint | NodeId): Readonly<Record<NodeId, number>> =>
@@ -142,8 +145,8 @@ export class Roster {
   }
 
   /**
-   * Tells all processes that the cluster should have its nodes, except `leaving`. The record does not name a leaving
-   * node: if the supervisor dies, the replicas take that node back at the next `up`.
+   * Sends all processes the list of members, without `leaving`. The record does not note that a node is leaving, so if
+   * the supervisor dies, the replicas take that node back at the next `up`.
    */
   announce(leaving: NodeId | null): void {
     this.#leaving = leaving;

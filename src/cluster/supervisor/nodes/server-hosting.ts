@@ -64,7 +64,8 @@ async function loadRunner(
   assert(installation !== undefined, 'the launcher has found the programs of a real engine');
   requireFit(engine, mode, installation, spec);
 
-  // Kept data record the server's version only when they serve, because a wrong version may fail to open them.
+  // A new cluster records the server's version at once. With data from an earlier start, `onServing` does that later,
+  // because this version may yet fail to open them.
   if (record.now.serverProgram === undefined && record.now.servedLife === undefined)
     record.tryChange(describeServer(engine, installation));
   return createServerRunner({

@@ -19,7 +19,7 @@ import type { ManagedNode } from '../nodes/node.ts';
 
 type Progress = (line: string) => void;
 
-/** A server that takes longer may wait for a lock of a client. */
+/** Reading the fingerprints is given up after this time, because a server may be waiting for a client's lock. */
 const fingerprintMs = 5000;
 
 export function findBaselineControl({ process }: ManagedNode): BaselineControl | undefined {
@@ -58,8 +58,8 @@ export async function saveBaseline(
 }
 
 /**
- * Marks the history of single commands as one that began with data. A `put` in `--setup` has created it, but it lacks the
- * writes of `--init` and of other clients.
+ * Notes in the header of the history of single commands that the cluster had data before it. The file exists if
+ * `--setup` has run a command such as `replab put`, but it lacks the writes of `--init` and of other clients.
  */
 function markManualHistory(dir: string): void {
   const path = paths.history(dir, manualHistory);

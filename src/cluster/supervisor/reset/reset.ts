@@ -4,7 +4,7 @@
  *
  *     resetInPlace    with a baseline: the running servers restore it, as PostgreSQL does from template databases
  *     emptyInPlace    without one: the running servers delete their data, as CouchDB does
- *     replaceDisks    every node gets a new disk; this follows if a way in place is not exact, or has failed
+ *     replaceDisks    every node gets a new disk; the fallback if a way in place would leave a trace, or has failed
  */
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,7 +69,7 @@ interface Renewed {
   readonly led: readonly Led[];
 }
 
-/** Null if this way would not be exact, or has failed. New disks then replace whatever it has left. */
+/** Null if the result would differ from the baseline, or on a failure. New disks then replace whatever is left. */
 async function resetInPlace(
   cluster: RunningCluster,
   baseline: BaselineRecord,
@@ -98,7 +98,7 @@ async function resetInPlace(
   }
 }
 
-/** Empties the running servers. Null if that would not be exact, or has failed. */
+/** Empties the running servers. Null if some state would remain, or on a failure. */
 async function emptyInPlace(cluster: RunningCluster, progress: Progress): Promise<Renewed | null> {
   try {
     const empty = await cluster.operator.planEmptying?.();

@@ -66,7 +66,10 @@ export interface Claim {
 
 export interface ClaimOptions extends MigrationWatch {
   readonly attached?: Attachment | undefined;
-  /** The options that the user gives now. Kept data take those with `actsWithoutRequest` here, and the others by `set`. */
+  /**
+   * The options that the user gives for this start. With kept data, those on which nodes act by themselves
+   * (`actsWithoutRequest`) go into the record before any node starts. The others follow later, as by `replab set`.
+   */
   readonly settings?: ModeOptions | undefined;
   /** Loads the code for a mode and an engine. Kept data decide these, so they are known only under the lock. */
   loadKind(spec: ClusterSpec): Promise<SupervisorKind>;
@@ -94,8 +97,8 @@ export async function claimCluster(
     if (existing !== null && attached !== undefined)
       throw new ReplabError('cluster-exists', { cluster: name });
 
-    // End what a dead supervisor has left. Kept data have no processes: any that seem theirs belong to a copy of the
-    // directory, which an earlier release runs.
+    // End what a dead supervisor has left, but search no processes of kept data. They have none, and any with their
+    // mark would belong to a copy of the directory that an earlier release runs.
     const reaped =
       existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
     const kind = await loadKind(existing?.spec ?? spec!);
@@ -107,7 +110,7 @@ export async function claimCluster(
         ? freshRecord(dir, kind, spec!, attached)
         : takenOver(dir, kind, existing, spec, settings),
     );
-    // This comes before the first write, so that data which it refuses stay as they are.
+    // The migration comes before the first write of the new record, so that data which it refuses stay unchanged.
     const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
     const record = openRecordFile(dir, next, lock);
 

@@ -6,7 +6,7 @@
  *     3. The request `ready` on that socket returns when every follower has caught up. Then the IPC channel closes.
  *
  * `up` starts everything or nothing. If the channel closes earlier, as after Ctrl-C or SIGKILL, the supervisor takes down
- * what it has started, and keeps the data from before. A timeout in its place would be a guess.
+ * what it has started, and keeps the data from before. So it needs no timeout to notice that `up` is gone.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -38,7 +38,7 @@ export interface LaunchOptions {
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
-  /** The programs of a real engine. Their search depends on the working directory, so the supervisor cannot make it. */
+  /** The programs of a real engine. The supervisor cannot search them, as that depends on the working directory. */
   readonly installation?: Installation | undefined;
   /** The servers of a cluster that runs elsewhere. */
   readonly attached?: Attachment;

@@ -16,8 +16,9 @@ interface RealServer {
 }
 
 /**
- * Verifies that the servers of a real engine talk only through the links, because no fault would reach any other
- * connection. Each of `mustConnect` needs a connection with another node on a link. Throws `bypassed` if that is not so.
+ * Verifies that the servers of a real engine talk to each other only through the proxy's links, because no fault would
+ * reach a direct connection. Throws `bypassed` if there is one, or if a node in `mustConnect` has no connection with
+ * another node on a link.
  */
 export async function verifyLinks(cluster: RunningCluster, mustConnect: readonly NodeId[]): Promise<void> {
   const { spec, events, proxy, roster } = cluster;

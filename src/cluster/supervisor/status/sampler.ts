@@ -92,8 +92,8 @@ export class Sampler {
   }
 
   /**
-   * Like `fresh`, but probes again while one of these nodes is running and has missed the probe. A command has waited for
-   * silent nodes before its request, so this only bridges a stall in the middle of an operation.
+   * Like `fresh`, but probes again while one of these nodes is running and has missed the probe. It gives up soon,
+   * because it only has to bridge a stall during an operation: commands wait for silent nodes before they ask for one.
    */
   freshFrom(nodes: readonly ManagedNode[]): Promise<Round> {
     return pollUntil(() => this.fresh(), {
@@ -156,7 +156,7 @@ export class Sampler {
     const isReplaced = this.#latest.seq !== seq;
     if (!isReplaced) await this.fresh();
     for (const watcher of this.#watchers) watcher();
-    // A requested round may follow the last one too closely to see a change, so it must not slow the pace.
+    // A round for a command may follow the last one too closely to see a change, so it is no sign of an idle cluster.
     const isBusy = isReplaced || this.#watchers.size > 0 || this.#options.observer.isMoving();
     if (this.#timer !== null) this.#schedule(pace(isBusy, this.#options.nodes.length));
   }
@@ -238,13 +238,13 @@ export class Sampler {
       // A paused process cannot answer.
       if (state === 'paused') return;
 
-      // The process may have started after the hold.
+      // The process may have started after the last call of `holdDigests`.
       process.holdDigests?.(this.#digestHolds > 0);
       const askedAtMs = performance.now();
       const report = await process.probe(probeMs);
       const atMs = performance.now();
       if (report === null) {
-        // A runner does not say why it has no report. A refused connection fails at once.
+        // `probe` gives no reason, so the elapsed time tells a timeout from a refused connection, which fails at once.
         if (state === 'running' && atMs - askedAtMs > probeMs / 2) timedOut.add(node.id);
         return;
       }

@@ -32,7 +32,7 @@ export function logStateChanges(world: Dependencies): void {
     }
   });
 
-  // After a skip, a server can halt at the next transaction before any round has seen it work.
+  // After `replab skip`, a server can halt at the next transaction before any round has seen it work.
   events.subscribe(({ name, node }) => {
     if (name === 'skipped') for (const watch of watches) watch.forgetHalt(node!);
   });
@@ -66,8 +66,8 @@ export class StateChanges {
       if (stopped === null && !troubles.includes('halted')) this.#halted.delete(node);
       else if (!this.#halted.has(node)) {
         this.#halted.add(node);
-        // One of several leaders still serves clients, so only its finding describes the halt.
-        const reason = stopped ?? findings.find((one) => one.node === node)?.text ?? 'halted';
+        // With several leaders, a halted node still serves clients and is not `stopped`. Its finding has the reason.
+        const reason = stopped ?? findings.find((finding) => finding.node === node)?.text ?? 'halted';
         news.push({ node, reason });
       }
     }

@@ -23,7 +23,8 @@ export async function takeSnapshot(world: StatusDependencies, fresh: boolean): P
   const { sampler } = world;
   if (fresh) await sampler.fresh();
   const counters = await world.proxy.counters();
-  // Use the round that is the latest now. The observer knows that one, and would count writes that an older one lacks as lost.
+  // Another round may have ended during the wait, so take the latest only now. The observer has seen that round,
+  // and would count the writes that an older one lacks as lost.
   const snapshot = buildWithCounters(world, sampler.latest, counters);
   // The recording gets every state that a command has seen.
   world.recorder.offer(snapshot, world.nowMs());
