@@ -1,4 +1,7 @@
-/** The only module that changes V8's flags. V8 refuses cached bytecode while one differs, so only large inputs should. */
+/**
+ * Lowers the peak memory for a large input, by changing the V8 flags that say how fast the heap grows. No other module
+ * changes V8's flags. V8 refuses cached bytecode while a flag is changed, so do not use this for small inputs.
+ */
 import { setFlagsFromString } from 'node:v8';
 
 const generations = {
@@ -8,7 +11,7 @@ const generations = {
   old: { flag: '--heap-growing-percent', usual: 0, limited: 50, users: 0 },
 };
 
-/** Slows the growth of a generation in the whole process, until each caller has called the function that it gets. */
+/** Slows a generation's growth in the whole process. Returns a release function; the last release restores the flag. */
 export function limitHeapGrowth(name: keyof typeof generations): () => void {
   const generation = generations[name];
   const { flag, usual, limited } = generation;

@@ -19,7 +19,7 @@ export interface InputSource {
   stdin(limit: InputLimit, take?: TakeBytes): Promise<Buffer>;
 }
 
-/** Gets a large input piece by piece, so that it is never whole in memory. An input under 64 KiB is returned instead. */
+/** Receives a large input piece by piece, so that it is never whole in memory. One under 64 KiB is returned whole. */
 type TakeBytes = (piece: Buffer) => void;
 
 const pieceBytes = 2 ** 16;

@@ -14,8 +14,8 @@ export interface ParsedYaml {
 }
 
 /**
- * `go` also accepts that library's departures from the specification, and several documents. The result then contains the
- * list of these documents, so an alias finds an anchor of an earlier one, as it does in Go.
+ * `go` also accepts what Go's YAML library does beyond the specification, and a file with several documents. The result
+ * is then one document whose contents are the list of all. So an alias finds an anchor of an earlier one, as in Go.
  */
 export type YamlDialect = 'strict' | 'go';
 
@@ -56,8 +56,8 @@ export function parseYaml(source: string, rules: YamlRules): ParsedYaml {
 }
 
 /**
- * Go ignores indentation between quotes or brackets. The lexer has no option for that, so the minimum indentation is 0 for as
- * long as one of its steps for these runs.
+ * Go ignores indentation between quotes or brackets. The lexer has no option for that. So this wraps its two private
+ * methods that read such text, and sets the minimum indentation to 0 while they run.
  */
 function createGoLexer(): Lexer {
   const lexer = new Lexer();
@@ -74,6 +74,7 @@ function createGoLexer(): Lexer {
   return lexer;
 }
 
+/** Parses lexemes into a syntax tree, and throws as soon as the text exceeds the limit of tokens or of nesting. */
 function* readTokens(
   lexemes: Iterable<string>,
   limit: NestingLimit,

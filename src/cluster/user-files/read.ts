@@ -13,7 +13,7 @@ import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { describeError, explainReadError, ReplabError } from '../control/errors/errors.ts';
 
-/** For a file that replab looks for by name: its path, in whichever case its extension is. The file may not exist. */
+/** Finds a file whatever the case of its extension: `a.sql` may give `a.SQL`. Returns `path` if there is none. */
 export function matchExtension(path: string): string {
   if (existsSync(path)) return path;
   const found = tryOr(() => readdirSync(dirname(path)), []).find(
@@ -54,7 +54,7 @@ export function tooDeep(source: string, limit: NestingLimit): ReplabError {
   return new ReplabError('over-limit', { source, detail: describeDepth(limit), isNested: true });
 }
 
-/** Returns the text. Throws `over-limit`. */
+/** Returns `text` unchanged, or throws `over-limit` if this JSON is nested deeper than the limit. */
 export function checkJsonDepth(
   text: string,
   source: string,

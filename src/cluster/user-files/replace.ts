@@ -88,7 +88,10 @@ export function replaceUserFile(command: string, file: string, text: string, mod
   }
 }
 
-/** Writes in place, for a mount point or a read-only folder. It truncates last, so even a full disk lets it undo that. */
+/**
+ * Writes in place, for a file that is a mount point or lies in a read-only folder. It truncates only after the write.
+ * So the file keeps its disk space meanwhile, and the old text can be put back even on a full disk.
+ */
 function overwrite(file: string, text: string): void {
   const old = fs.readFileSync(file);
   try {
