@@ -10,7 +10,7 @@ export function findEngineByAlias(word: string): string | null {
   return engines.find(({ name, aliases }) => [name, ...aliases].includes(word.toLowerCase()))?.name ?? null;
 }
 
-/** The name of an engine, and that of its variant. */
+/** The names of the products that an engine runs, such as `redis` and `valkey`. */
 export function listEngineWords({ name, database }: EngineDescriptor): readonly string[] {
   return database === null ? [name] : listProducts(database).map((product) => product.name);
 }
@@ -23,7 +23,7 @@ export function findEngineOf(word: string | null): EngineDescriptor {
   return engines.find((engine) => listEngineWords(engine).includes(product))!;
 }
 
-/** The values of `--with`. */
+/** The values of `--with`, which starts a second store beside an SQL database: the products that speak RESP. */
 export const secondStoreWords: readonly string[] = engines
   .filter(({ database, variables }) => database !== null && variables === respVariables)
   .flatMap(listEngineWords);

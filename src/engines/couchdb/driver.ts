@@ -56,7 +56,7 @@ export const openCouchDriver: OpenDriver = async (endpoint, signal) => {
   } satisfies Driver;
 };
 
-/** Writes throw an error of the server only if nothing was stored. */
+/** Turns an error response into a refusal. That is safe for a write, which throws one only if it stored nothing. */
 function refuseAfter(error: unknown): DriverOutcome {
   if (!(error instanceof CouchError)) throw error;
   const code = error.status === 413 ? 'too-large' : error.status >= 500 ? 'unavailable' : 'unsupported';
@@ -87,8 +87,9 @@ async function runOperation(
   if (op.kind === 'versions') return await showVersions(connection, location, context);
   if (op.kind === 'get') return await readKey(connection, location, level, context);
 
-  // The revisions that the write replaces; null stands for all that a read finds. A user with a name replaces only what it
-  // has seen. As on the built-in nodes, its first deletion reads the key.
+  // `seen` has the revisions that the write replaces; null stands for all that a read finds. A named user (`--as`)
+  // replaces only those that it has read. Without such a read, its `put` replaces none, and its `del` replaces all, as
+  // on the built-in nodes.
   const replacesAll = context.client === undefined || op.kind === 'del';
   const seen = parseRevisionContext(context.context ?? '') ?? (replacesAll ? null : []);
   const write = { connection, location, members: context.members, w: level, seen };
@@ -102,8 +103,8 @@ function isReserved({ database, id }: DocumentLocation, isWrite: boolean): boole
 }
 
 /**
- * The quorum as a number, or a refusal. CouchDB would take a level above n, and then reply 202 to each write. A mode without
- * levels has one replica.
+ * The quorum as a number. A level above the number of nodes is refused, because CouchDB would accept it, and then reply
+ * 202 to each write. `--mode multi-leader` has no options `r` and `w`, so the default there is 1.
  */
 function countLevel(name: 'w' | 'r', { level, options, members }: DriverContext): number | DriverOutcome {
   const text = level ?? options[name] ?? 'one';

@@ -2,7 +2,7 @@
  * The supervisor's summary of the documents on one CouchDB node, from which `status` gets its counts and digests. It follows
  * the changes feed of each shard file, and keeps a hash of each leaf revision. A digest is the sum of these hashes, so an
  * update of `x` from revision 1-a to 2-b subtracts one hash and adds another.
- * So a probe reads only what is new, and the digests are known while clients write. The memory grows with the documents.
+ * A probe thus reads only what is new, and has digests even while clients write. Memory grows with the documents.
  * The *catalog* is the file that lists the databases. It counts as data: a node that lacks a database differs, even an empty one.
  */
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
@@ -25,8 +25,12 @@ import {
 /** Reads the documents of a file that have changed after `seq`. */
 export type ReadPage = (connection: CouchConnection, shard: Shard, seq: number) => Promise<ChangePage>;
 
+/** The time after which one update stops reading further pages. */
 const updateMs = 100;
-/** Digests compare only at rest, and writes keep all of a database's few files busy. So each file has many partial digests. */
+/**
+ * Two digests can be compared only while their data get no writes, and under load a whole file always gets some. So the
+ * documents of a file are hashed into partitions with a digest each, of which most are at rest.
+ */
 const partitionsPerFile = 128;
 
 const readPlainPage: ReadPage = (connection, { name }, seq) =>
@@ -59,16 +63,19 @@ export class ShardInventory {
   siblings = 0;
   /** The feed has been read up to this sequence number. */
   seq = 0;
-  /** A new file of the same name starts its numbers again, and a purge leaves no change in the feed. */
+  /**
+   * The file's UUID and purge number. If either changes, the feed is read from its start again: a new file of the same
+   * name restarts its sequence numbers, and a purge does not show in the feed.
+   */
   #generation = '';
 
-  /** False if the file has more changes than were read until `endMs`. */
+  /** Applies the file's new changes. False if `endMs` came before the end of the feed. */
   async follow(connection: CouchConnection, shard: Shard, endMs: number, read: ReadPage): Promise<boolean> {
     const info = await connection.get<FileInfo>(locateShard(shard.name)).catch(nullOnStatus(404));
     const generation = `${info?.uuid} ${info?.purge_seq}`;
     if (generation !== this.#generation) this.#clear(generation);
-    // A document that changes meanwhile moves to the end of the feed, so only the last page completes the list.
     if (this.seq >= (info?.update_seq ?? 0)) return true;
+    // A document that changes meanwhile moves to the end of the feed. So only the last page ends the loop.
     for (;;) {
       const page = await read(connection, shard, this.seq);
       for (const document of page.documents) this.#replace(document);

@@ -45,7 +45,7 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     const shards = this.#listShards();
     const parts = shards.map(({ inventory }) => inventory);
     const digest = formatHash(parts.map((part) => part.digest).reduce(addHash, 0));
-    // The observer needs the documents as they were at this probe.
+    // The inventory keeps changing, so the status gets a copy of the documents. Equal digests share one copy.
     if (this.#lastHeld?.digest !== digest)
       this.#lastHeld = { digest, keys: new Map(parts.flatMap(({ documents }) => [...documents])) };
     const database = endpoint.database!;
@@ -77,6 +77,7 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     this.#jobs = new PullJobs(node);
   }
 
+  /** Starts the replication jobs that are missing, and replaces those that have failed. */
   configure(): Promise<void> {
     return this.#tending.run(() =>
       withCouchConnection(this.#view.endpoint, this.#closed.signal, (connection) =>
@@ -90,7 +91,7 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     this.#probing?.close();
   }
 
-  /** After a failure, the server counts as hearing no source, and the next probe tries again. */
+  /** Runs `configure` in the background. If that fails, no source counts as connected until a later run succeeds. */
   #tendIfDue(): void {
     const jobs = this.#jobs;
     if (jobs === null || performance.now() < this.#tendAtMs) return;
@@ -109,7 +110,7 @@ interface FoundRevisions {
   readonly results: readonly { readonly docs: readonly { readonly ok?: CouchDocument }[] }[];
 }
 
-/** Only the ancestors show that a node has overtaken the revision of another one. */
+/** Reads changes with the ancestors of each leaf. Only those tell a newer revision from a concurrent one. */
 const readChangesWithAncestors: ReadPage = (connection, { name, database, homes }, seq) =>
   readChanges(connection, locateShard(name), seq, async (results) => {
     // The feed has the body of the winner. That is enough for a document with one revision that has no ancestors.
@@ -125,7 +126,7 @@ const readChangesWithAncestors: ReadPage = (connection, { name, database, homes 
         ? null
         : await connection.send<FoundRevisions>('POST', target, { docs }).catch(nullOnStatus(404));
     const found = response?.body.results.flatMap((result) => result.docs.map(({ ok }) => ok)) ?? [];
-    // The next probe reads the page again. A part of the leaves would give a wrong digest.
+    // A missing leaf would give a wrong digest. So this probe fails, and the next one reads the page again.
     if (!found.every((document) => document !== undefined))
       throw new Error('CouchDB did not show a revision that it had listed');
     const byId = Map.groupBy(found, ({ _id }) => _id);

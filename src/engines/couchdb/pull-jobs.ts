@@ -27,8 +27,9 @@ export class PullJobs {
   }
 
   /**
-   * `files` names the shard files of the local database, and changes if a client replaces that database. A job would not
-   * notice, and would leave out what it had copied, so it is replaced then.
+   * Cancels and posts jobs, so that each reachable source has one that works. `files` names the shard files of the
+   * local database, and changes if a client deletes that database and creates it again. All jobs are replaced then,
+   * because a running job would not copy its earlier documents again.
    */
   async tend(connection: CouchConnection, files: string): Promise<void> {
     const node = this.#node;

@@ -99,7 +99,10 @@ export class CouchQuorumControl implements QuorumControl {
     await within(this.#fillCatalog(this.#listPeers().filter((id) => node.reaches(id))), catalogWaitMs);
   }
 
-  /** An empty disk knows no database, so the node would answer each request with 404. Probes repeat a failed attempt. */
+  /**
+   * Copies the catalog of the `reached` peers to a node that has restarted with an empty disk. Without it, the node
+   * knows no database, and answers each request with 404. Probes repeat a failed attempt.
+   */
   async #fillCatalog(reached: readonly NodeId[]): Promise<void> {
     const isEmpty = this.#inventory.catalog.inventory.documents.size === 0;
     if (!isEmpty || this.#isFilling || this.#node?.isFirstStart !== false) return;
@@ -108,7 +111,8 @@ export class CouchQuorumControl implements QuorumControl {
     this.#isFilling = true;
     await this.#use(async (connection) => {
       for (const id of reached) await pullCatalog(connection, id);
-      // A second database of this name would hide the data of the first. So all nodes must lack it, and only one creates it.
+      // Create the default database if no peer had it (412 says that one did). Two databases of one name would hide
+      // each other's data, so only the first member does this, and only if it has reached all others.
       if (reached.length === members.length - 1 && self === members[0])
         await connection.send('PUT', path`/${endpoint.database!}`).catch(nullOnStatus(412));
     }).catch((error: unknown) => console.error(messageOf(error)));
@@ -125,7 +129,7 @@ export class CouchQuorumControl implements QuorumControl {
       const { members, incarnation } = readSetting();
       await markIncarnation(this.#node!);
       await createDatabase(connection, endpoint.database!, members, incarnation!);
-      // A call opens the connection at once. By itself, the server tries only once a second.
+      // A request to each peer makes the server connect to it now. By itself, it tries only once a second.
       for (const id of this.#listPeers())
         await connection.get(locateShard(catalogDatabase, id)).catch(nullOnStatus(500));
     });
@@ -232,7 +236,7 @@ async function readConfig(connection: CouchConnection): Promise<string> {
     .join('\n');
 }
 
-/** A revision that is no leaf here may be an ancestor of one, which only the server knows. */
+/** The documents that lack a `wanted` revision. One that is no leaf may be an ancestor, which only the server knows. */
 async function listLackingIds(
   connection: CouchConnection,
   { name, inventory }: InventoriedShard,

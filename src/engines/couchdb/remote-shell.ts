@@ -8,7 +8,7 @@ export function quoteErlangNode(id: string): string {
   return `'${nameErlangNode(id)}'`;
 }
 
-/** The bytes as numbers, so that no name of a database can end the literal. */
+/** An Erlang binary such as `<<97,98>>` for `ab`. As numbers, no character in a database's name can end the literal. */
 export function quoteErlangBinary(text: string): string {
   return `<<${Buffer.from(text).join()}>>`;
 }

@@ -53,7 +53,7 @@ export async function deleteDocument(write: DocumentWrite): Promise<DriverOutcom
   const { connection, location, members, w } = write;
   let seen = write.seen?.length ? write.seen : listLiveIds(await readSiblings(connection, location, w));
   if (seen.length === 0) {
-    // The read does not tell whether it had its quorum, and no write would follow that could show it.
+    // The key seems absent, but a read does not tell whether it had its quorum. So ask each replica.
     const copies = await readReplicaCopies(connection, location, members);
     const answered = listAnswered(copies);
     if (answered.length < w) return refuseUnreached(copies);
@@ -61,6 +61,7 @@ export async function deleteDocument(write: DocumentWrite): Promise<DriverOutcom
   }
   if (seen.length === 0)
     return { type: 'ok', result: { kind: 'count', count: 0 }, copies: 0, context: formatRevisionContext([]) };
+  // The client has seen no value, so it may not delete the one that exists now.
   if (write.seen?.length === 0)
     return { type: 'refused', code: 'conflict', detail: 'The key has got a value since this user saw it' };
 
@@ -128,7 +129,10 @@ async function isReplaced(
   return withSuccessor.length >= w;
 }
 
-/** A server makes a 403 or a 409 from the replicas that have answered it. Any other replica may have stored the write. */
+/**
+ * The outcome of a write that got only error responses. A 401, 403 or 409 reflects just the replicas that answered the
+ * coordinating server. Another replica may have stored the write, and then the outcome is `unknown`.
+ */
 async function judgeRejection(
   write: DocumentWrite,
   error: CouchError,

@@ -59,7 +59,10 @@ export async function importEtcdBaseline({ dir, endpoint, signal }: ServerNode):
   });
 }
 
-/** Keys from different revisions get different ones again, because queues and locks sort by them. */
+/**
+ * Each batch becomes one transaction, and so gets one revision. Keys that were created in different revisions never
+ * share a batch, because etcd's queues and locks order their keys by `create_revision`.
+ */
 function* splitIntoBatches(pairs: readonly SavedPair[]): Generator<readonly SavedPair[]> {
   let batch: SavedPair[] = [];
   let chars = 0;

@@ -152,7 +152,10 @@ export class EtcdControl implements LeaderControl {
     }
   }
 
-  /** The count takes as long as there are keys, so a cluster that runs elsewhere is asked seldom. -1: it is not allowed. */
+  /**
+   * The number of keys, or -1 if the login may not read them all. Counting takes time in proportion to the keys. So it
+   * is repeated only after a write, and on an attached cluster (the user's own) at most every 5 s.
+   */
   async #countKeys(gateway: EtcdGateway, revision: number): Promise<number> {
     const isFresh = this.#view.isAttached && performance.now() - this.#counted.atMs < 5000;
     if (isFresh || revision === this.#counted.revision) return this.#counted.keys;

@@ -45,7 +45,7 @@ export const openEtcdDriver: OpenDriver = async (endpoint, signal) => {
   return new EtcdDriver(endpoint, gateway);
 };
 
-/** A text that looks like bytes in hex must not equal these bytes, so it gets one more backslash. */
+/** The byte 0xff shows as `\xff`. A stored text `\xff` must look different, so it gets one more backslash. */
 function showDistinctly(base64 = ''): string {
   const text = decodeEtcdText(base64);
   return /^\\+x[\da-f]+$/.test(text) && encodeEtcdText(text) === base64 ? `\\${text}` : text;

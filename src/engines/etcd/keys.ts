@@ -71,8 +71,8 @@ export async function* readEtcdPages(
 }
 
 /**
- * The changes up to the revision `end`, from a watch. It uses up the connection. A number is the oldest revision that
- * the server still has, if that is later than the range begins.
+ * Reads the changes up to the revision `end` with a watch, which closes the connection. If a compaction has removed the
+ * start of the range, it returns the revision of that compaction instead.
  */
 export async function watchEtcdChanges(
   gateway: EtcdGateway,

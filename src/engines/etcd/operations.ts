@@ -47,7 +47,8 @@ export async function runEtcdOperation(
     const after = op.after === null ? null : encodeEtcdCursor(op.after);
     const range = { ...rangeEtcdKeys(after), limit: op.limit };
     const page = await read(range).catch((error: unknown) => {
-      // A load looks only for its own keys.
+      // The login may have rights only for replab's key prefix. `replab load` scans from a key with that prefix, and
+      // needs no other keys, so such a scan is repeated within the prefix.
       if (!isEtcdDenial(error) || op.after?.startsWith(ownKeyPrefix) !== true) throw error;
       return read({ ...range, range_end: replabKeyRange.range_end });
     });
@@ -56,7 +57,7 @@ export async function runEtcdOperation(
   if (op.kind === 'mget' || op.kind === 'exists') {
     const success = op.keys.map((key) => ({ request_range: { key: encodeEtcdText(key), serializable } }));
     const { header, responses = [] } = await gateway.call<Transaction>('kv/txn', { success }, !serializable);
-    const values = responses.map((one) => readValue(one.response_range?.kvs?.[0]));
+    const values = responses.map((reply) => readValue(reply.response_range?.kvs?.[0]));
     const count = values.filter((value) => value !== null).length;
     return { header, result: op.kind === 'mget' ? { kind: 'values', values } : { kind: 'count', count } };
   }
@@ -67,7 +68,7 @@ export async function runEtcdOperation(
   if (op.kind === 'del') {
     const success = [...new Set(op.keys)].map((key) => change(key, null));
     const { header, responses = [] } = await transact(gateway, { success });
-    const count = responses.filter((one) => one.response_delete_range?.deleted !== undefined).length;
+    const count = responses.filter((reply) => reply.response_delete_range?.deleted !== undefined).length;
     return { header, result: { kind: 'count', count } };
   }
   if (op.kind === 'cas') return swap(gateway, op);
