@@ -14,7 +14,10 @@ import { quoteMysqlText } from '../mysql-family/sql-text.ts';
 export class MariaAdmin extends FamilyAdmin {
   readonly showChannels = 'SHOW ALL SLAVES STATUS';
   readonly silenceVariable = 'slave_net_timeout';
-  /** False with several sources: without GTIDs, a transaction that came on two ways would be applied twice. */
+  /**
+   * Whether `setDelay` may apply the relay log, which it does without GTIDs. Not with several sources: a transaction
+   * that came from two of them would be applied twice.
+   */
   readonly #keepsRelayLog: boolean;
 
   constructor(node: ServerView, hasOneSource: boolean) {
@@ -37,15 +40,15 @@ export class MariaAdmin extends FamilyAdmin {
   }
 
   /**
-   * `CHANGE MASTER` deletes the relay log, which may have the last copy of a write. So the server applies that log first,
-   * unless it is to stay delayed and can fetch the log again. To apply it, the channel is pointed at its position in the
-   * relay log, without GTIDs, because only then does MariaDB keep the log.
+   * Sets `MASTER_DELAY`. `CHANGE MASTER` deletes the relay log, which may have the last copy of a write. So the server
+   * first applies that log, unless it is to stay delayed and can fetch the log from its source again.
    */
   async setDelay({ name, isHeard, isReceiving }: Channel, seconds: number): Promise<void> {
     await this.ask(`STOP SLAVE '${name}'`);
     const stopped = (await this.listChannels()).find((channel) => channel.name === name)!;
     const staysDelayed = seconds > 0 && (this.pace.delaySeconds > 0 || this.pace.isPaused);
     if (this.#keepsRelayLog && (!staysDelayed || !isHeard)) {
+      // MariaDB keeps the relay log only if the channel is pointed at a position in it, without GTIDs.
       await this.ask(`CHANGE MASTER '${name}' TO MASTER_DELAY = 0, MASTER_USE_GTID = no,
         RELAY_LOG_FILE = ${quoteMysqlText(stopped.read('Relay_Log_File'))}, RELAY_LOG_POS = ${stopped.read('Relay_Log_Pos')};
         START SLAVE '${name}' SQL_THREAD`);

@@ -31,7 +31,7 @@ const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_m
   SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS`;
 
 class MariaLeaderControl extends FamilyControl<MariaAdmin> {
-  /** A connection keeps the server id that it began with. That does no harm until it can write, so a promotion closes it. */
+  /** Sessions keep the server id that they began with. They would write on the old branch, so a promotion ends them. */
   #hasClientsOfOldId = false;
 
   /**
@@ -148,7 +148,10 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
     await this.admin.startChannel('', source);
   }
 
-  /** False after a handover. The clients then keep their connections, as at a demoted server in production. */
+  /**
+   * True if the server is still writable, or a commit waits for a follower. Neither holds after a planned handover, so
+   * clients then keep their connections, as at a demoted server in production.
+   */
   async #mayHaveWaitingCommits(): Promise<boolean> {
     const [row] = await this.admin.acting()
       .readRows(`SELECT CONCAT(@@global.read_only) IN ('0', 'OFF') OR variable_value > 0
@@ -179,13 +182,13 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
     const needsCopy = isForked ? node.readSetting().options['rejoin'] !== 'refuse' : isTooOld;
     if (!needsCopy) return;
 
-    // For the event: the last sequence number that both logs have, and whether the rest was written on a follower.
+    // For the event `rewound`: the last sequence number that both logs have, and whether a follower wrote the rest.
     let lastCommon = 0;
     for (const local of await this.#readState())
       for (const remote of log.state)
         if (remote.server === local.server)
           lastCommon = Math.max(lastCommon, Math.min(remote.sequence, local.sequence));
-    // The source knows the server id of an old leader, and a leader has no channel.
+    // Had this node written them as a leader, the source would know its server id, or it would have no channel.
     const isOwnId =
       nodeOfDisk(last.server) === node.id && log.state.every(({ server }) => server !== last.server);
     const asFollower = isOwnId && (await this.admin.listChannels()).length > 0;

@@ -129,7 +129,10 @@ class MariaMeshControl implements MeshControl {
     await this.#admin.ask(`STOP SLAVE '${name}'; RESET SLAVE '${name}' ALL`);
   }
 
-  /** The log of a new node begins at its copy. It refuses a server that is behind that, until others have caught it up. */
+  /**
+   * Restarts the channels whose source has refused this server's position. The binary log of a new node begins at its
+   * dump, so that node refuses a server that is behind the dump, until other sources have caught that server up.
+   */
   #retryRefused(channels: readonly Channel[]): void {
     if (performance.now() - this.#retriedAt < retryMs) return;
     this.#retriedAt = performance.now();

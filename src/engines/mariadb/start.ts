@@ -68,7 +68,7 @@ function install(node: ServerNode, data: string, format: ConfigValues): Promise<
   });
 }
 
-/** They also bring the accounts of older data up to date, and keep the roles that an account has. */
+/** Creates replab's accounts. If they exist already, this updates their password and rights, and keeps their roles. */
 function listLoginStatements(password: string): readonly string[] {
   const hash = createHash('sha1')
     .update(createHash('sha1').update(password).digest())

@@ -92,7 +92,7 @@ export abstract class FamilyAdmin {
     return Promise.resolve(this.#seenFilters);
   }
 
-  /** Describes a filter that an admin has set while the server ran. The commands see one of `--config` themselves. */
+  /** Describes a filter that an admin has set at run time. Null if `--config` sets one, which commands check anyway. */
   explainFilter(): string | null {
     const isKnown = describeFilter(binlogFilters, this.node.readSetting().config) !== null;
     return isKnown ? null : describeFilter(binlogFilters, this.#seenFilters);
@@ -181,6 +181,7 @@ function pickFilters(channel: MysqlRecord): ConfigValues {
   return Object.fromEntries(columns.filter(isFilter));
 }
 
+/** Cuts the error of a stopped SQL thread to one short line, without error codes and log positions. */
 export function shortenHalt(error: string): string {
   return error
     .replace(/; (?:Error_code: \d+; )?handler error.*/s, '')
@@ -189,7 +190,7 @@ export function shortenHalt(error: string): string {
     .slice(0, 300);
 }
 
-/** An attached server has no admin of replab, so the user of its URL asks. */
+/** Logs in as replab's admin. An attached server (the user's own) lacks that account, so its URL's login is used. */
 export function keepAdminConnection({
   endpoint,
   isAttached,

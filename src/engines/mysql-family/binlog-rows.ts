@@ -6,8 +6,7 @@
  *     ###   @1=7                        gives  { action: 'insert', table: 'users', values: { id: '7', name: 'Ann' } }
  *     ###   @2='Ann'
  *
- * The column names come from the new leader. A change that was logged as a statement gives its SQL. If the text lacks a
- * transaction that the bytes of the log have, the reader throws, so that the result is "not known" and not too short.
+ * The column names come from the new leader. A change that was logged as a statement gives its SQL.
  */
 import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { DroppedRow } from '../../model/dropped-rows.ts';
@@ -68,7 +67,10 @@ export class BinlogRowReader {
     this.#reading = reading;
   }
 
-  /** Takes the transactions of one file. */
+  /**
+   * Yields the rows of one file's dropped transactions. Throws if the text lacks one that the bytes of the log have, so
+   * that the result is "not known", and not silently incomplete.
+   */
   *take(printed: readonly PrintedTransaction[], { gtids, literals }: FoundInBytes): Generator<DroppedRow> {
     const dropped = printed.filter(({ gtid }) => gtids.has(gtid));
     for (const { events, xid, isOpened } of dropped) {
@@ -102,7 +104,8 @@ export class BinlogRowReader {
       if (verb === 'SAVEPOINT') savepoints.set(savepoint, rows.length);
       else if (verb === 'XA COMMIT') add(this.#prepared.get(name) ?? [statement]);
       else if (verb === 'ROLLBACK') {
-        // The rows of MyISAM tables are transactions of their own. A statement may have changed such a table for good.
+        // Row events here are all undone, because those of MyISAM tables are logged as transactions of their own. But a
+        // logged statement may have changed such a table for good, so statements stay, followed by the ROLLBACK.
         const statements = rows.splice(savepoints.get(savepoint) ?? 0).filter(({ table }) => table === null);
         if (statements.length > 0) add([...statements, statement]);
       } else if (verb === undefined && !promotionStatement.test(sql)) {

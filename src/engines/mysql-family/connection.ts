@@ -35,7 +35,7 @@ export type MysqlRecord = Readonly<Record<string, unknown>>;
 export class MysqlError extends Error {
   override name = 'MysqlError';
   readonly errno: number;
-  /** The number of results that the request had got before. */
+  /** The number of statements of the request that gave a result before this error. */
   readonly answered: number;
 
   constructor(errno: number, message: string, answered = 0) {
@@ -59,15 +59,16 @@ export class MysqlConnection {
   #ending: Error | null = null;
 
   /**
-   * `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says. `turnsRaw` allows
-   * `turnRaw`, and only one statement in a query.
+   * `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says.
+   * `turnsRaw`: the caller will take over the socket with `turnRaw`. A query may then have only one statement.
    */
   constructor(
     { host, port, user, password, database, tls, asApp }: Endpoint,
     { sendsBytes = false, turnsRaw = false } = {},
   ) {
     this.#socket = connect({ host, port, noDelay: true });
-    // mysql2 fails at a server without TLS. This listener comes before its own, and so before it decides.
+    // mysql2 cannot fall back to a plain connection. This listener sees the greeting first, and turns TLS off if the
+    // server lacks it.
     if (tls?.optional !== undefined)
       this.#socket.once('data', (greeting: Buffer) => {
         if (!offersTls(greeting)) delete this.#client.config.ssl;
@@ -75,7 +76,7 @@ export class MysqlConnection {
     this.#client = mysql.createConnection({
       stream: this.#socket,
       ...(tls !== undefined && listTlsOptions(tls)),
-      // Only a connection without TLS needs the key, and such a connection trusts the network anyway.
+      // Only a login without TLS needs the server's RSA key, and such a connection trusts the network anyway.
       allowPublicKeyRetrieval: true,
       user: user ?? '',
       password: password ?? '',

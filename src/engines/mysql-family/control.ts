@@ -103,7 +103,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
 
   async status(): Promise<ServerStatus> {
     const probe = await this.probe();
-    // Nobody has told an attached server its role. Many replicas run without `read_only`.
+    // The role of an attached server (the user's own) must be inferred. Many replicas run without `read_only`.
     const leads = this.node.isAttached ? !probe.isReadOnly && !isCopying(probe.channel) : this.leads;
     const status = {
       ...buildStatus(probe, leads),
@@ -139,7 +139,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
       return this.startFollowing(node.source);
     }
 
-    // The supervisor names no source, so the server goes on as its disk says.
+    // The supervisor names no source, so the server resumes the role that it had before the restart.
     if (channel === undefined || node.leads) return this.#resumeLeading(node.leads);
     if (channel.source !== null) await this.startFollowing(channel.source);
   }
@@ -225,7 +225,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
     await this.admin.ask(this.formatSemiSync(leads ? countSyncFollowers(options, members) : 0, timeoutMs));
   }
 
-  /** An admin can also set a filter while the server runs. */
+  /** Describes a replication filter, such as `replicate_do_db`, from `--config` or set at run time. Null: none. */
   async #findFilter(): Promise<string | null> {
     const live = await within(this.admin.readFilters(), 10_000).catch(() => null);
     return (
@@ -264,7 +264,8 @@ function isCopying(channel: Channel | undefined): boolean {
 function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
   const { log, channel } = probe;
   const halt = channel?.halt ?? null;
-  // The supervisor tells a server without a source to follow, which leads to the copy that this one needs.
+  // If its source has refused it, the server needs a dump. So it reports no source: the supervisor then calls `follow`,
+  // which asks for a restart.
   const source = channel === undefined || channel.isRefused || leads ? null : channel.source;
   const hearsSource = channel?.isHeard ?? false;
   const cause = log.errant === undefined ? '' : 'took a write as a follower, and ';

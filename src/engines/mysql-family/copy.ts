@@ -77,7 +77,10 @@ export interface SourceState {
   readonly columns: ExactColumns;
 }
 
-/** A table that the dump lacks does not count, and neither does one that is gone by now: the binary log creates or drops it. */
+/**
+ * Whether the source's state is the same before and after a dump, so that the relay has edited each query rightly. A
+ * table that the dump lacks does not count, nor does one that is gone by now: the binary log creates or drops it.
+ */
 export function isDumpValid(
   before: SourceState,
   after: SourceState,

@@ -20,7 +20,7 @@ export class ChannelPace {
   /** The delay and the state of the SQL thread, which a new channel gets too. */
   delaySeconds = 0;
   isPaused = false;
-  /** The channels that are disconnected only for such a change. That must not look like a lost leader. */
+  /** The channels that `change` is reconnecting. They count as connected, or the leader would seem lost. */
   restarting: readonly string[] = [];
   readonly #admin: FamilyAdmin;
   /** The timeouts from before the link became slow; null while it is not. */
@@ -30,6 +30,7 @@ export class ChannelPace {
     this.#admin = admin;
   }
 
+  /** Brings all channels in line with the node's current faults. */
   async change(node: ServerView): Promise<void> {
     const { applyDelay = 0, isPatient } = node.readSetting();
     const isPaused = applyDelay === 'paused';
@@ -75,7 +76,7 @@ export class ChannelPace {
     this.#usualTimeouts = this.#usualTimeouts === null ? now!.map(Number) : null;
   }
 
-  /** The handshake has many round trips, so it has to end before a delay of the link begins. */
+  /** Waits for the channels to reconnect. A handshake has many round trips, so it must end before the link slows. */
   async #awaitStreams(): Promise<void> {
     const isAwaited = ({ name, isStreaming }: Channel): boolean =>
       this.restarting.includes(name) && !isStreaming;

@@ -30,7 +30,7 @@ export class MysqlRawSession {
     await this.#ask(commands.query, Buffer.from(sql));
   }
 
-  /** Null if the result is too long. The session is of no use then. */
+  /** Sends the read. Null if it was only a prepare, or if the result is too long, which leaves the session unusable. */
   async repeat({ sql, way, binding }: MysqlRepeat): Promise<MysqlRawResult | null> {
     if (way === 'query') return this.#readResult(await this.#ask(commands.query, sql));
 

@@ -82,8 +82,8 @@ async function judgeAtLeader(connection: MysqlConnection, read: MysqlSuspectRead
     : 'it uses a view or a routine whose code replab cannot read';
   if (obstacle !== null) return { kind: 'unknown', reason: obstacle, tables };
 
-  // A read that may differ for another cause still runs, because equal rows clear it. But one without tables does not, as
-  // it may wait for a position of the replica.
+  // A read that may differ for another cause, such as RAND(), still runs: equal rows show that it was not stale. It
+  // does not run if it reads no table, because it may be a call that waits for a log position of the replica.
   const otherCause = read.errorCode === null ? findMysqlDoubt(codes) : null;
   if (otherCause !== null && tables?.length === 0) return { kind: 'unknown', reason: otherCause, tables };
 

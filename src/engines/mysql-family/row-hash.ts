@@ -1,6 +1,5 @@
 /**
  * Builds the SQL that hashes a row inside MySQL or MariaDB, so that tables can be compared without fetching their rows.
- *
  * Different rows must give different bytes to the hash. But a plain CONCAT_WS skips NULL, and joins ('a,b', 'c')
  * like ('a', 'b,c'). So a string gets its length as a prefix, and an empty field stands between two columns:
  *
@@ -8,8 +7,6 @@
  *     7        'a,b'          30        7,,3,a,b,,30
  *     7        ''             30        7,,0,,,30
  *     7        NULL           30        7,,,30
- *
- * The session needs the settings of `inMysqlSnapshot`, which fix how values print, such as the time zone.
  */
 import { quoteMysqlName } from './sql-text.ts';
 
@@ -47,6 +44,7 @@ export function selectExactly({ name, type }: MysqlColumn): string {
 /**
  * SQL for the hash of a row, as a signed 64-bit integer. `more`: further SQL expressions to hash. Their values must not
  * contain `,,`, which separates the columns.
+ * The session needs the settings of `inMysqlSnapshot`, which fix how values print, such as the time zone.
  */
 export function hashMysqlRow(columns: readonly MysqlColumn[], more: readonly string[] = []): string {
   const hex = hashSql(joinMysqlColumns(columns, more), 16);

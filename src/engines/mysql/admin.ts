@@ -83,7 +83,7 @@ export class MysqlAdmin extends FamilyAdmin {
 
   override async digest(): ReturnType<FamilyAdmin['digest']> {
     const digest = await super.digest();
-    // A transaction is visible just before `gtid_executed` has it.
+    // A transaction is visible just before `gtid_executed` has it. The digest would then not fit the position.
     if (String(await this.summing().readRows('SELECT @@global.gtid_owned')) !== '')
       throw new Error('a commit runs');
     return digest;

@@ -12,10 +12,9 @@ export async function readMysqlLog(
   connection: MysqlConnection,
   range: LogRange,
 ): Promise<readonly EngineLogRecord[]> {
-  // The head of a file lacks the transactions that came in a dump.
+  // A file begins with the GTIDs before it (`earlier`). That list lacks those from a dump, which count as purged.
   const purged = String(await connection.readRows('SELECT @@gtid_purged'));
   return readBinlog(connection, range, (transactions, earlier) => {
-    // `earlier` is that head: the GTIDs before the file.
     const before = countGtids(parseGtidSet(earlier, purged));
     return transactions.map(({ head, events }, i) => {
       const native = /'(.*)'/.exec(head)![1]!;

@@ -31,7 +31,7 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
 
   override async begin(node: ServerNode): Promise<void> {
     await super.begin(node);
-    // A copy of the accounts has emptied the cache.
+    // Copying the accounts empties MySQL's cache of logins (see `fillLoginCache`). A probe fills it again.
     await this.probe();
   }
 
@@ -121,7 +121,10 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     return 'own';
   }
 
-  /** A commit that waits for a follower blocks `read_only`. One can also begin just after the probe. */
+  /**
+   * Makes the leader read-only. A commit that waits for a follower blocks `SET GLOBAL read_only`, so such commits are
+   * ended first. One may begin just after the probe, so they are also ended if the first attempt fails.
+   */
   async resign(): Promise<'done'> {
     const tryToHoldWrites = (): Promise<boolean> =>
       this.holdWrites(true).then(

@@ -28,7 +28,7 @@ export interface MysqlProbe extends FamilyProbe {
 const semiSync = 'Rpl_semi_sync_source_';
 const counterNames = [`${semiSync}status`, `${semiSync}wait_sessions`, ...loginCounters];
 
-/** An attached server may lack the plugin, so its variable comes from a list. */
+/** The user's own server may lack the semi-sync plugin. A SELECT of its variable would fail then, and SHOW does not. */
 const probe = `SHOW REPLICA STATUS;
   SELECT @@gtid_executed, @@server_uuid, @@read_only, @@innodb_flush_log_at_trx_commit;
   SHOW GLOBAL STATUS WHERE variable_name IN ('${counterNames.join("', '")}');
@@ -74,7 +74,7 @@ export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
   };
 }
 
-/** With several workers, the channel only says where the reason stands. */
+/** The error that has stopped the SQL thread. With parallel workers, SHOW REPLICA STATUS only refers to this table. */
 async function explainHalt(admin: MysqlAdmin, { halt }: Channel): Promise<string | null> {
   const rows = await admin
     .probing()

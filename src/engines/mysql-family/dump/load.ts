@@ -83,6 +83,7 @@ class MysqlDumpLoad {
   readonly #target: DumpTarget;
   readonly #facts: ServerFacts;
   #isInSystemDatabase = false;
+  /** A file has dropped the database `replab`, and with it the table of keys, which must then be created again. */
   #hasDroppedKeys = false;
 
   constructor(connection: MysqlConnection, target: DumpTarget, facts: ServerFacts) {
@@ -191,7 +192,7 @@ class MysqlDumpLoad {
       const replaced = replaceMysqlCollations(text);
       if (replaced.text !== text) return await this.#send(replaced, original);
       if (original.whole === undefined) throw error;
-      // The name stands late in a long statement. Only then must the memory hold all of one.
+      // `text` is only the start of a long statement, and the collation comes later. So read all of it into memory.
       const whole = replaceMysqlCollations(text + readStatement(original).slice(original.text.length));
       return await this.#send(whole, { at: original.at, text: whole.text });
     }

@@ -99,7 +99,7 @@ function* splitMysqlDump(
     const { text, whole, backslash } = cursor.takeStatement(state.grammar, delimiter);
     if (backslash !== -1) throw refuseClientCommand(backslash, file.read(backslash, backslash + 2), client);
     if (text !== '') yield { ...describe({ at, text }), whole };
-    // The check of a request knows only one meaning of a backslash.
+    // The file has changed what a backslash means (`sql_mode`), and the check of a plain request cannot follow that.
     if (state.grammar !== initialGrammar && text.includes('\\')) state.needsSession = true;
     state.grammar = followSqlMode(text, state.grammar, initialGrammar);
   }

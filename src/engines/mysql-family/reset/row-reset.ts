@@ -25,19 +25,20 @@ import {
   type TableState,
 } from './table-copy.ts';
 
-/** Each reset hashes all values. With more data, a restart can be faster, above all that of MariaDB. */
+/** A baseline's limits. Each reset hashes all values, so with more a restart can be faster, above all MariaDB's. */
 const selectMaxValues = `SELECT ${pickSql('100000', '400000')}`;
 const maxBytes = 16 * 2 ** 20;
 
-/** These have a state beside their rows, or change without a client. */
+/** Objects that rule this reset out, because they have a state beside their rows, or change data without a client. */
 const selectObstacles = `
   SELECT CONCAT(table_name, ', which is not a plain InnoDB table') FROM information_schema.tables WHERE table_schema ${notOfMysqlSystem}
     AND table_type <> 'VIEW' AND (table_type <> 'BASE TABLE' OR engine <> 'InnoDB');
   SELECT CONCAT('the event ', event_name) FROM information_schema.events WHERE status = 'ENABLED'`;
 
 /**
- * Patterns for SHOW CREATE TABLE. Deleted rows stay in a full-text index, and change the ranks of a search. In the
- * others, a DELETE misses its entry if the expression depends on the session, as on its time zone.
+ * Indexes that DELETE and INSERT cannot restore exactly, as patterns for SHOW CREATE TABLE. Deleted rows stay in a
+ * full-text index, and change the ranks of a search. In the other two, a DELETE misses its entry if the expression
+ * depends on the session, as on its time zone.
  */
 const inexactIndexes: Readonly<Record<string, RegExp>> = {
   'a full-text index': /^ *FULLTEXT /m,
@@ -142,7 +143,7 @@ async function listTables(connection: MysqlConnection): Promise<readonly CopiedT
   }));
 }
 
-/** It counts, because the server's statistics lag behind a load. */
+/** Throws if the tables exceed the size limits. It counts rows, because the server's statistics lag behind a load. */
 async function requireSmall(connection: MysqlConnection, tables: readonly CopiedTable[]): Promise<void> {
   const maxValues = Number(await connection.readRows(selectMaxValues));
   let count = 0;

@@ -9,7 +9,7 @@ import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
 import { readRowStrictly } from '../strict-query.ts';
 import { pinMysqlSettings, type ScannedTable } from '../tables.ts';
 
-/** With these, a row returns as it was: also with the id 0 or an invalid date, and without a cascade. */
+/** Session settings that restore a row exactly, even with the id 0 or an invalid date, and trigger no cascade. */
 export const copySettings = `${pinMysqlSettings};
   SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED;
   SET sql_log_bin = 0, foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',
@@ -43,7 +43,10 @@ function hashStoredRow(columns: readonly MysqlColumn[]): string {
   return hashMysqlRow(columns, columns.filter(({ type }) => type === 'json').map(listTypes));
 }
 
-/** It rejects if the server warns, as when it truncates the hashes of a long table without a key. */
+/**
+ * A checksum of the rows, the counter and the definition, which show whether a run has changed the table. Rejects if
+ * the server warns, as when GROUP_CONCAT truncates the hashes of a long table without a key.
+ */
 export async function readTableState(connection: MysqlConnection, table: CopiedTable): Promise<TableState> {
   const hash = hashStoredRow([...table.types, ...table.generated]);
   // Without a key, queries show the rows in the order of their insertion, so that order counts too.
@@ -58,7 +61,10 @@ export async function readTableState(connection: MysqlConnection, table: CopiedT
   };
 }
 
-/** With stale statistics, MySQL searches the copy for each row. So the hashes have an index, and IFNULL makes them NOT NULL. */
+/**
+ * Saves the rows with their hashes. With stale statistics, MySQL runs the subquery of `restoreRows` once for each row.
+ * To keep that fast, the hashes have an index, and IFNULL makes their column NOT NULL.
+ */
 export async function copyRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
   await connection.ask(`CREATE TEMPORARY TABLE ${table.copy} (replab_order INT AUTO_INCREMENT PRIMARY KEY, KEY (replab_hash))
     SELECT ${table.columns.map(quoteMysqlName).join(', ')}, IFNULL(${hashStoredRow(table.types)}, 0) AS replab_hash
