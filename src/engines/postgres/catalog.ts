@@ -9,14 +9,14 @@ import type { TableDefinition, TableShape } from '../../replication/sql/tables.t
 import type { PgConnection } from './connection.ts';
 
 // All queries here need the settings of `inPgSnapshot`. They ask for the pretty form of definitions, because a dump and a
-// restore change the parentheses of the other one.
+// restore change the parentheses of the default form.
 
 export interface PgTable extends TableShape {
   /** The name for statements, with its schema and quotes. */
   readonly path: string;
   /** One for each of `columns`. */
   readonly types: readonly string[];
-  /** That of the database. */
+  /** The encoding of its database. */
   readonly encoding: string;
 }
 
@@ -26,7 +26,7 @@ export const pgKeyTableName = 'replab_kv';
 export const isOfUsers = "n.nspname !~ '^pg_' and n.nspname <> 'information_schema'";
 const relations = 'pg_class c join pg_namespace n on n.oid = c.relnamespace';
 
-/** An attached server may have replab's table in any schema. The search path must not choose, because it can differ. */
+/** The oid of replab's table of keys. The user's own server may have it in any schema, and search paths can differ. */
 const keyTable = `(select c.oid from ${relations} where c.relname = '${pgKeyTableName}' and c.relkind = 'r' and ${isOfUsers}
   order by n.nspname <> current_user, n.nspname <> 'public', n.nspname limit 1)`;
 /** The name that users see, such as `users` or `shop.orders`. Only replab's own table of keys is called `replab_kv`. */
@@ -56,8 +56,9 @@ export async function listPgTables(connection: PgConnection): Promise<readonly P
 }
 
 /**
- * Constraints count without their names, which a server may choose. Version 18 also lists NOT NULL as a constraint, so
- * that comes from the column. A plain primary key is already in the shape of its table.
+ * The columns, constraints, inheritance and partitioning of all tables. Constraints have no names here, because a
+ * server may choose those. NOT NULL is read from the column, because only version 18 also lists it as a constraint. A
+ * plain primary key is left out, because `listPgTables` has it.
  */
 export async function listPgDefinitions(connection: PgConnection): Promise<readonly TableDefinition[]> {
   const rows = await connection.query<TableDefinition>(`${withTables}
@@ -79,7 +80,7 @@ export async function listPgDefinitions(connection: PgConnection): Promise<reado
     .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
 }
 
-/** The indexes, views, triggers and types, each with a hash of its definition. Extensions bring their own. */
+/** The indexes, views, triggers and types, each with a hash of its definition. Those of extensions are left out. */
 export async function listPgObjects(connection: PgConnection): Promise<readonly string[]> {
   const rows = await connection.query<Record<'kind' | 'name' | 'text', string>>(`${withTables} select * from (
       select c.tableoid, c.oid, 'index', ${relationName}, pg_get_indexdef(c.oid, 0, true)

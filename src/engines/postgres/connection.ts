@@ -257,13 +257,13 @@ function isUnreached(error: NodeJS.ErrnoException): boolean {
   );
 }
 
-/** Rates how much an error explains. The attempt with TLS, or the one without, may fail only for that choice. */
+/** Of the attempts with and without TLS, the higher rated error is reported. One caused by that choice rates low. */
 function rateLoginError({ message }: Error): number {
   if (message.includes('does not support SSL')) return 0;
   return /pg_hba\.conf|SSL required/.test(message) ? 1 : 2;
 }
 
-/** The server translates the severity, so the classes of errors that end a session count as well. */
+/** Whether the session survives the error. The severity may be in another language, so the SQLSTATE is checked too. */
 function isStatementError(error: Error): error is pg.DatabaseError {
   if (!(error instanceof pg.DatabaseError)) return false;
   return !['FATAL', 'PANIC'].includes(error.severity ?? '') && !/^(?:57P|08)/.test(error.code ?? '');
@@ -396,7 +396,10 @@ class PipelineRequest extends TextRequest {
   }
 }
 
-/** The error of a write reaches the request through the connection. The caller writes `later` more bytes of the message. */
+/**
+ * Writes one protocol message. `later`: the number of its bytes that the caller writes afterwards. It never rejects,
+ * because `pg` reports a socket error to the running request.
+ */
 function writeMessage({ stream }: pg.Connection, type: string, bytes: string, later = 0): Promise<unknown> {
   const message = Buffer.from(`${type}\0\0\0\0${bytes}`, 'latin1');
   message.writeInt32BE(message.length - 1 + later, 1);

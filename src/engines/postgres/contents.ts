@@ -186,7 +186,8 @@ export async function digestPgTables(
   onKeys: (keys: number) => void,
   keyDatabase: string | null = null,
 ): Promise<{ value: string; keys: number }> {
-  // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
+  // A commit that waits for synchronous standbys is visible on them before it is on the primary. Equal positions would
+  // then have different data, so there is no digest while a writing statement runs.
   const writing = await connection.query(
     "select from pg_stat_activity where backend_xid is not null and state = 'active'",
   );
@@ -208,7 +209,7 @@ export async function digestPgTables(
 /** The server adds up a hash of each row. */
 function sumTables(connection: PgConnection): Promise<{ sums: string; keys: number }> {
   return inPgSnapshot(connection, async () => {
-    // This must give way long before `deadlock_timeout`, or a migration that locks two tables can be the victim.
+    // Give up long before `deadlock_timeout`. Otherwise a migration that locks two tables can be the victim.
     await connection.query("set local lock_timeout = '20ms'");
     let sums = '';
     let keys = 0;

@@ -35,7 +35,10 @@ const supervisorSession = {
   log_min_duration_statement: -1,
 };
 
-/** `NAME=VALUE` for the sessions of the supervisor. It undoes only what the user gave, since old versions lack some names. */
+/**
+ * The settings of the supervisor's sessions, as `NAME=VALUE`. Of `supervisorSession`, it has only those that the user's
+ * `--config` sets, because old versions lack some of the names.
+ */
 export function listPgOwnSession(node: ServerView): readonly string[] {
   const given = new Set(Object.keys(node.readSetting().config ?? {}).map((key) => key.split(':').at(-1)));
   const undone = Object.entries(supervisorSession).filter(([name]) => given.has(name));
@@ -80,7 +83,7 @@ export function hasPgData(dir: string): boolean {
   return existsSync(join(data, 'PG_VERSION')) && !existsSync(unfinished);
 }
 
-/** Runs a change that leaves useless data unless it ends. The node keeps its own settings of ALTER SYSTEM. */
+/** Runs a change, such as a base backup, that ruins the data if interrupted. The node's ALTER SYSTEM settings stay. */
 export async function changePgData<T>(node: ServerNode, change: () => Promise<T>): Promise<T> {
   const { data, config, unfinished } = locatePgFiles(node.dir);
   const altered = join(data, 'postgresql.auto.conf');
@@ -157,7 +160,7 @@ const initdbFlags = [
   '--wal-segsize=1',
 ];
 
-/** `initdb` creates a collation for each locale of the system. */
+/** `initdb` creates a collation for each locale of the system, so its cached result depends on these files. */
 const localeFiles = ['/usr/lib/locale', '/usr/lib/locale/locale-archive'];
 
 /**

@@ -1,6 +1,5 @@
 /**
  * Translates replab's operations into SQL on one PostgreSQL connection. Keys are rows of the table `replab_kv`.
- *
  * Besides its result, an operation reports a point (the timeline and LSN of a WAL position that covers it) and `copies`
  * (how many servers are known to have the write). So `put x 1` is this one request:
  *
@@ -8,9 +7,6 @@
  *     select … synchronous_commit, synchronous_standby_names;     with `ANY 1 (n2, n3)`, the commit proves 2 copies
  *     commit;
  *     select … pg_current_wal_flush_lsn() …                       the point
- *
- * The outcome is `ok`, `refused` (it had no effect, as a write at a standby), or `unknown`: the primary has committed, but
- * its synchronous standbys have not confirmed that within the cluster's `write-timeout`.
  */
 import { parseDuration } from '../../lib/duration.ts';
 import {
@@ -97,6 +93,10 @@ class PostgresDriver implements Driver {
     this.#facts = facts;
   }
 
+  /**
+   * The outcome is `ok`, `refused` (it had no effect, as a write at a standby), or `unknown`: the primary has
+   * committed, but its synchronous standbys have not confirmed that within the cluster's `write-timeout`.
+   */
   async run(op: Op, { options, sqlEndMs = Infinity }: DriverContext): Promise<DriverOutcome> {
     const timeoutMs = isWrite(op) ? parseDuration(options['write-timeout'] ?? '') : null;
     if (hasNul(op)) return refusalOf('unsupported', 'PostgreSQL cannot store the character NUL in a text');

@@ -37,7 +37,7 @@ export function renewPgIdentity(image: DirImage): DirImage | null {
   return renewed;
 }
 
-/** Its place depends on the version and the platform. It covers all bytes before it, and only zeros follow. */
+/** The checksum's offset depends on the version and platform. It covers all bytes before it, and only zeros follow. */
 function findChecksum(control: Buffer): number | null {
   const last = control.findLastIndex((byte) => byte !== 0);
   const at = last - (last % 4);

@@ -12,7 +12,7 @@ import type { DumpAdaptation } from '../../../cluster/init/dumps/contract.ts';
 
 const leftOut: DumpAdaptation = { text: '' };
 
-/** A dump of a cluster of replab has these, and so has every cluster that needs them. */
+/** Statements about replab's own objects. A dump of a replab cluster has them, but each cluster creates its own. */
 const replabObject =
   /^(?:create|alter|drop|comment on) (?:(?:schema|publication) replab(?: |$)|function replab\.|event trigger replab_after_ddl\b|subscription from_n\d+\b|extension pg_walinspect\b)/;
 const keyTable = /"?(?:public|replab)"?\."?replab_kv\b"?/;
@@ -27,7 +27,10 @@ export function outlinePgStatement(text: string, grammar: SqlGrammar = pgGrammar
   return outlineSql(text, grammar, /^insert\b/i.test(text) ? 32 : 300).replaceAll(/ if (?:not )?exists/g, '');
 }
 
-/** `keys`: the table of keys in this database, which may be in another schema than that of the dump. Null: no change. */
+/**
+ * The text to send in place of a statement, which is empty to leave it out; null if it needs no change. `keys` names
+ * the table of keys in this database, whose schema may differ from that in the dump.
+ */
 export function adaptPgStatement(
   { text, outline }: Readonly<Record<'text' | 'outline', string>>,
   keys: string,
@@ -62,7 +65,10 @@ const statistics = /^select \* from pg_catalog\.pg_restore_\w+_stats\(/;
 const machineOption =
   /\s(?:\w*locale\w*|lc_collate|lc_ctype|icu_rules|collation_version|tablespace)\s*=?\s*(?:'[^']*'|"[^"]*"|\w+)/gi;
 
-/** `isCleaning`: the statement is one of the first of a dump, with which `--clean` drops what may exist. Null: the error stands. */
+/**
+ * The text to send after the server has refused a statement, which is empty to go on without it; null if the error
+ * stands. `isCleaning`: the statement is one of the DROPs with which `pg_dump --clean` begins.
+ */
 export function mendPgStatement(
   text: string,
   { code = '', message }: pg.DatabaseError,

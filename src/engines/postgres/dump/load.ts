@@ -42,7 +42,7 @@ export function loadPgDumps(dumps: Iterable<PgDump>, target: DumpTarget): Promis
 /** The statements with which a dump of `pg_dump --clean` begins. They may fail, because their objects need not exist. */
 const cleaningStatement = /^(?:drop |alter .* drop |select pg_catalog\.lo_unlink|create or replace view )/;
 
-/** The statements from the index `from` on, as one transaction. */
+/** The statements from the file offset `from` on, between BEGIN and COMMIT. */
 function* wrapStatements(dump: PgDump, from: number): Generator<PgDumpStatement> {
   let last = from;
   yield { at: from, text: 'begin', outline: 'begin' };
@@ -59,6 +59,7 @@ class PgDumpLoad {
   #subscribers: readonly PgDumpSession[] = [];
   /** Logical replication copies the rows of the current database. */
   #isPublished = false;
+  /** The leader has written rows that the subscribers may not have yet. */
   #hasRowsUnderWay = false;
   /** The rows that the current file has changed. */
   #changed = 0;
@@ -147,7 +148,8 @@ class PgDumpLoad {
       const isCleaning: boolean = isDump && !hasCreated && cleaningStatement.test(outline);
       hasCreated ||= !isCleaning && outline.startsWith('create ');
       if (this.#subscribers.length > 0) await this.#runAtSubscribers(batch, outline, isCleaning);
-      // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
+      // A batch is one transaction, so now() would give all its rows the same time. That is harmless for the output of
+      // pg_dump, which has only literal values.
       const mayJoin = batch.length === 1 || isDump || leader.isInTransaction;
       const rows = await (mayJoin ? leader.run(batch, isCleaning) : leader.commitEach(batch));
       if (!copiesOut) this.#changed += rows;
@@ -187,6 +189,7 @@ class PgDumpLoad {
     for (const subscriber of this.#subscribers) await subscriber.connect(database);
   }
 
+  /** Runs a statement on the subscribers, unless it only writes rows, which logical replication brings to them. */
   async #runAtSubscribers(
     batch: readonly PgDumpStatement[],
     outline: string,

@@ -16,7 +16,7 @@ const dumpMark = /^(?:-- PostgreSQL database (?:cluster )?dump|SET check_functio
 const title = /^-- PostgreSQL database (?:cluster )?dump/m;
 const setsOtherEncoding =
   /^set (?:session |local )?(?:client_encoding ?(?:=|to)|names) ?'?(?!utf|unicode|default)\w/;
-/** A request that looks like a query may not write. */
+/** A request that looks like a query runs read-only, and fails with this SQLSTATE if it writes after all. */
 const readOnlyState = '25006';
 const undefinedObjectState = '42704';
 const duplicateDatabaseState = '42P04';

@@ -1,6 +1,8 @@
 /**
  * Decides whether a file runs as one transaction. psql commits each statement, while `sql --file` and most tools for
- * migrations commit once. Some files work in only one of these ways, and then every command takes that way.
+ * migrations commit once. Some files work in only one of these ways, which replab then uses for any of its commands: a
+ * file with VACUUM cannot be one transaction, and a file with SET LOCAL must be one.
+ * The patterns match a statement's `outline`: its first words, in lower case and without comments.
  */
 import { pgGrammar } from '../../../lib/sql/postgres.ts';
 import { blankComments, listWords } from '../../../lib/sql/split.ts';
@@ -13,7 +15,7 @@ const commitsInside = /(?:;|\b(?:begin|loop|then|else))\s*(?:commit|rollback)\s*
 /** The effect of these ends with their transaction. */
 const lastsUntilCommit =
   /^(?:set (?:local|constraints|transaction)|lock|savepoint|declare(?!.* with hold))\b/;
-/** These need the whole text, because the second pattern may lie past the outline. */
+/** The same for `set_config(…, true)` and `ON COMMIT DROP`: a pattern for the outline, and one for the whole text. */
 const mayLastUntilCommit = [
   [/^select (?:pg_catalog\.)?set_config ?\(/, /,\s*true\s*\)/i],
   [/^create (?:\w+ )?temp/, /\bon\s+commit\s+d/i],
@@ -28,18 +30,21 @@ export const writesPgRows =
  */
 export const needsEarlierCommit: readonly string[] = ['25001', '2D000', '55P04', '55006'];
 
-/** Takes the statements of a file in their order. */
+/** Collects what the statements of a file need from a transaction. `add` takes them in their order. */
 export class PgTransactionSurvey {
   count = 0;
   /** A statement has no effect, or fails, outside a transaction. */
   needsOne = false;
   /** A statement may take a value of a sequence. */
   drawsValues = false;
+  /** The number of statements that begin or end a transaction. */
   #controls = 0;
   #isFirstBegin = false;
   #isLastCommit = false;
   #runsAlone = false;
+  /** A statement commits by itself, or needs an earlier one to be committed. */
   #needsCommit = false;
+  /** The enum values that the file has added. They cannot be used before a commit. */
   readonly #newLabels: string[] = [];
 
   add({ text, outline }: PgDumpStatement): void {
@@ -54,7 +59,8 @@ export class PgTransactionSurvey {
       mayLastUntilCommit.some(
         ([start, rest]) => start.test(outline) && rest.test(blankComments(text, pgGrammar)),
       );
-    // The server would refuse these too, but only after the statements before them have used up values of sequences.
+    // Detect a DO block that commits, and the use of a new enum value. The server would refuse both in a transaction,
+    // but only after earlier statements have used up values of sequences.
     this.#needsCommit ||=
       (outline.startsWith('do ') && commitsInside.test(text)) ||
       (this.#newLabels.length > 0 &&
@@ -74,7 +80,7 @@ export class PgTransactionSurvey {
     return this.#controls === 0 && !this.#runsAlone && !this.#needsCommit;
   }
 
-  /** A request knows how to run a single statement outside a transaction. */
+  /** The file can be sent as one request, as by `replab sql`. That also runs a lone VACUUM outside a transaction. */
   get fitsRequest(): boolean {
     return this.allowsOne || this.isWrapped || (this.count === 1 && !this.#needsCommit);
   }

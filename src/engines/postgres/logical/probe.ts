@@ -67,7 +67,7 @@ const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn,
   ${selectDataVersion} as version`;
 
 const schemaError = /^logical replication target relation .* (?:does not exist|is missing replicated column)/;
-/** These kinds halt the worker, so their counters count its attempts. */
+/** These kinds of conflict halt the worker. Their counters count its retries, so the status leaves them out. */
 const haltingKind = /_exists$|^multiple_unique/;
 
 export class LogicalProbe {

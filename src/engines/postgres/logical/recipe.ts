@@ -9,7 +9,7 @@ import { logicalSystem, namePgBranch } from '../wal-point.ts';
 import { resolveSettings } from '../../../cluster/servers/setting-table.ts';
 import { pgCommonSettings, pgLeaderSettings, pgLogicalSettings } from '../setting-table.ts';
 
-/** The roles never change. Drivers read `replab.role`, because a subscriber is a primary too. */
+/** The roles never change. A subscriber is not in recovery, so only `replab.role` tells drivers its role. */
 function planPublication(node: ServerNode): LogicalPlan {
   const { id, source } = node;
   const settings = resolveSettings([...pgCommonSettings, ...pgLeaderSettings, ...pgLogicalSettings], node);

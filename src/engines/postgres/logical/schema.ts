@@ -7,8 +7,9 @@ import { pgKeyTable, pgNodeRole } from '../data-dir.ts';
 export const publicationName = 'replab';
 
 /**
- * A subscription drops the changes of a table that it does not list, and REFRESH PUBLICATION needs the publisher to
- * answer and to have the table. So this function lists each table at once, in the transaction that creates it.
+ * A subscription ignores the changes of a table that is not in `pg_subscription_rel`. REFRESH PUBLICATION would add it,
+ * but needs the publisher to answer and to have the table. So this function inserts the row itself, in the transaction
+ * that creates the table.
  */
 const subscribeTables = `create function replab.subscribe_tables() returns void language sql security definer
   set search_path = pg_catalog as $$

@@ -65,6 +65,7 @@ export class PhysicalControl implements LeaderControl {
   #keys = 0;
   /** `#checkSource` has found that this standby can never catch up with `#source`, and needs a new base backup. */
   #needsCopy = false;
+  /** Caches `#explainPause` for one replay position, so that each probe need not read the log. */
   #pause: { readonly applied: number; readonly reason: string | null } | null = null;
   #nextCheck = performance.now() + checkMs;
 
@@ -166,8 +167,9 @@ export class PhysicalControl implements LeaderControl {
   }
 
   /**
-   * A standby pauses if a setting such as `max_connections` is lower than on its primary, and a promotion then ends it.
-   * Only its log says so. After `pg_wal_replay_pause()` it can still lead, so it must stay a candidate of a failover.
+   * Tells two kinds of paused replay apart, which only the server's log can do. A standby pauses by itself if a setting
+   * such as `max_connections` is lower than on its primary. A promotion would shut it down, so it counts as `stopped`.
+   * After `pg_wal_replay_pause()` it can still lead, so it stays a candidate for a failover.
    */
   async #explainPause(applied: number): Promise<Pick<ServerStatus, 'stopped' | 'needsSkip' | 'manualFix'>> {
     const manualFix = 'the log of the server says why';
@@ -183,11 +185,11 @@ export class PhysicalControl implements LeaderControl {
     return { stopped: this.#pause?.reason ?? null };
   }
 
-  /** It acts only on a change, so that a pause by hand stays. */
+  /** Puts a delay or a pause of the replay into force. It acts only on a change, so that a user's own pause stays. */
   async #paceReplay(applyDelay: ServerPace['applyDelay']): Promise<void> {
     if (applyDelay === this.#applyDelay) return;
     const line = this.#lines.steps;
-    // The postmaster passes a reload on to the process that replays only after this connection has got it.
+    // The startup process, which replays, gets the postmaster's SIGHUP later than this connection. So signal it now.
     const [row] = await line.query("select pid from pg_stat_activity where backend_type = 'startup'");
     if (row !== undefined) await signalBackend(Number(row['pid']), 'SIGHUP');
     if (applyDelay === 'paused' || this.#applyDelay === 'paused')
@@ -237,7 +239,7 @@ export class PhysicalControl implements LeaderControl {
     await this.#reloads.run(() => fitStandbySlots(this.#lines.steps, this.#view));
   }
 
-  /** `isForked`: it has WAL that `source` lacks. A copy is due only for the source that was checked. */
+  /** `isForked`: this server has WAL that `source` lacks. `#needsCopy` counts only if `source` is still the same. */
   async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
     const { leads } = await this.#probe.read();
     const needsCopy = this.#needsCopy && source === this.#source;
@@ -279,7 +281,10 @@ export class PhysicalControl implements LeaderControl {
     await line.query(flushWal);
   }
 
-  /** The server accepts connections in order, and each keeps the rules for logins that it found then. */
+  /**
+   * Waits until the server has accepted all earlier connections, by opening one more: it accepts them in order. A
+   * connection logs in under the pg_hba.conf that was in force when it was accepted.
+   */
   async #awaitEarlierLogins(): Promise<void> {
     const last = new PgLine(buildPgControlEndpoint(this.#view));
     // A refusal, such as "too many clients", proves the same.

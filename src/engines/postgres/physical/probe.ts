@@ -91,7 +91,10 @@ export class PhysicalProbe {
     };
   }
 
-  /** A user without special rights sees only the pid of the receiver. It shows once the receiver has connected. */
+  /**
+   * A user without special rights sees only the pid in `pg_stat_wal_receiver`. That row appears once the receiver has
+   * connected, so a hidden status counts as `streaming`.
+   */
   async #ask(connection: PgConnection): Promise<ProbeRow> {
     const facts = await readPgFacts(connection);
     const conninfo =
@@ -114,8 +117,9 @@ export class PhysicalProbe {
   }
 
   /**
-   * With `synchronous_commit = off`, a commit is visible before its flush. Its record lies before the end of the WAL at the
-   * first probe that sees it. Records without a commit can stay unflushed for much longer, so this ends after `asyncFlushMs`.
+   * With `synchronous_commit = off`, a commit is visible before its flush. A changed snapshot shows a new commit, whose
+   * record lies before the end of the WAL at that probe. So this is true until the flush reaches that end, but at most
+   * for `asyncFlushMs`: the WAL may end with other records, which can stay unflushed for much longer.
    */
   #mayHaveUnflushedCommit({ snapshot, newest }: ProbeRow, flushed: number): boolean {
     const nowMs = performance.now();

@@ -24,7 +24,7 @@ import { SharedPgConnection } from './shared-connection.ts';
 
 const maxSnapshots = 8;
 
-/** A query whose rows a policy would filter fails without `row_security`. */
+/** With `row_security = off`, a query fails if a policy would filter its rows, so the result is `unknown`. */
 const begin = `begin isolation level repeatable read read only; set local row_security = off;
   set local statement_timeout = '5s'; set local lock_timeout = '1s'`;
 const settingsNotCopied =

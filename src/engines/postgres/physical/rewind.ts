@@ -26,7 +26,8 @@ export async function rewindPgData(node: ServerNode, source: NodeId): Promise<bo
 
 async function runRewind(node: ServerNode, source: NodeId, tool: string): Promise<void> {
   const { data } = locatePgFiles(node.dir);
-  // pg_rewind needs a clean shutdown. Its own recovery lacks our settings, and removes WAL that it then needs.
+  // pg_rewind needs a clean shutdown, so recover in single-user mode first. The recovery that pg_rewind would run by
+  // itself lacks replab's settings, and removes WAL that the rewind needs.
   rmSync(join(data, 'standby.signal'), { force: true });
   await runPgAlone(node, [], 'wal_keep_size=1000GB');
   await node.run([
@@ -37,7 +38,8 @@ async function runRewind(node: ServerNode, source: NodeId, tool: string): Promis
     '--no-ensure-shutdown',
     ...listPgSyncFlags(node),
   ]);
-  // The label is missing if pg_rewind saw nothing to do, although the recovery has just written a checkpoint.
+  // `backup_label` names the first WAL segment to replay. If pg_rewind saw nothing to do, the file is missing and this
+  // throws. That is right, because the recovery has just written a checkpoint that the source lacks.
   const first = /\(file (\w{24})\)/.exec(readFileSync(join(data, 'backup_label'), 'utf8'))![1]!;
   if (!existsSync(join(data, 'pg_wal', first)))
     throw new Error('the source lacks the WAL since the common checkpoint');

@@ -18,7 +18,10 @@ export class SharedPgConnection {
     this.#endpoint = endpoint;
   }
 
-  /** Other `customSettings` need a new session, because a session never forgets their names: the value is then empty, not null. */
+  /**
+   * Runs `work` in its turn. `customSettings` names the settings, such as `app.tenant`, that it will set. A different
+   * list needs a new session: once a session has set such a name, it reads as empty and no longer as null.
+   */
   use<T>(
     database: string,
     customSettings: readonly string[],

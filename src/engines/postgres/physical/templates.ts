@@ -48,6 +48,7 @@ const selectObstacle = `select where exists (select from pg_replication_slots) o
   or case when pg_is_in_recovery()
     then pg_is_wal_replay_paused() or not exists (select from pg_stat_wal_receiver where status = 'streaming') end`;
 
+/** The databases that a reset keeps. The oid 0 stands for "all databases" in `pg_db_role_setting`. */
 const staysOids = `select oid from pg_database where not (${isReplaced}) union select 0`;
 
 /** The state of a server outside the databases that a reset replaces. */
@@ -109,7 +110,7 @@ async function hashOuterState(admin: PgConnection, major: number): Promise<strin
   return await hashState(admin, [...outerState, ...(major >= 15 ? ['table pg_parameter_acl'] : [])]);
 }
 
-/** Null if the database of the connection has a relation of a user, because its rows could differ. */
+/** Hashes `innerState` and the queries `more`. Null if the database has a user's relation, whose rows could differ. */
 async function hashState(connection: Pick<PgLine, 'query'>, more: readonly string[]): Promise<string | null> {
   if ((await connection.query('select from pg_class where oid >= 16384 limit 1')).length > 0) return null;
   const parts = [...innerState, ...more];

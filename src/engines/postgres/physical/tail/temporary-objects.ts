@@ -9,7 +9,10 @@ import { printPgName } from './tuple-values.ts';
 
 const temporarySchema = /^pg_(?:toast_)?temp_\d+$/;
 
-/** Where a row of a catalog has the oid of its schema or owner. All but those of `pg_depend` begin with an oid of their object. */
+/**
+ * By catalog: the byte offset at which a row has the oid of the schema or object that it belongs to. Except in
+ * `pg_depend`, a row also begins with the oid of the object that it describes.
+ */
 const ownerOffsets: Readonly<Record<string, number>> = {
   pg_class: 68,
   pg_type: 68,

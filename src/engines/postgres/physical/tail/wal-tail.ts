@@ -111,7 +111,7 @@ async function describeUnloggedRows(
     : null;
 }
 
-/** No default of the server, of a role or of a database lets a commit end without the standbys of `--sync`. */
+/** True unless a default of the server, a role or a database lets a commit end without the standbys of `--sync`. */
 export function waitsForStandbys(node: ServerNode, databases: readonly DatabaseFacts[]): boolean {
   return (
     readAlteredSetting(node.dir, 'synchronous_standby_names') === undefined &&
@@ -123,7 +123,10 @@ function listCommitLevels({ dir }: ServerNode, databases: readonly DatabaseFacts
   return [readAlteredSetting(dir, 'synchronous_commit') ?? 'on', ...(databases[0]?.commitLevels ?? [])];
 }
 
-/** The first segment of a timeline repeats the end of the one before, so each place needs only one file. */
+/**
+ * The WAL files of the node's history, in the order of their LSNs. Where a new timeline begins, two files cover the
+ * same LSNs. The newer one repeats the end of the older timeline, so only that file is listed.
+ */
 async function listSegments(
   { dir }: ServerNode,
   { branch, ancestors }: ServerStatus,
@@ -151,6 +154,7 @@ async function scan(
     for (const record of decoder.take(await readFile(path), lsn)) take(record);
 }
 
+/** Turns the WAL records of dropped transactions into rows. All DDL of a transaction becomes one `schema` entry. */
 class RowCollector {
   readonly tail = new TailBuilder();
   /** Why `tail` may lack rows. */
@@ -179,7 +183,7 @@ class RowCollector {
       const catalog = this.#catalogOf(database);
       const table = catalog.findByFile(file);
       if (table === undefined) {
-        // The file may belong to the catalog, so its rows do not count.
+        // The file may be that of a system catalog, so its rows are not listed as the user's.
         this.gap =
           'some rows are in files that replab cannot match to a table, as after VACUUM FULL or in a copied database';
         continue;
