@@ -1,7 +1,10 @@
 import type pg from 'pg';
 import { buildPgMessage } from '../../wire/postgres/messages.ts';
 
-/** Sends messages of the extended protocol, and keeps the bytes of the replies. `pg` would spoil binary values. */
+/**
+ * A request for the library `pg` that sends ready-made messages of the extended protocol, and then a Sync. It copies
+ * the replies from the socket, because `pg` would spoil binary values. So it ignores the replies that `pg` has parsed.
+ */
 export class PgRawRequest implements pg.Submittable {
   readonly results = [];
   readonly ended = Promise.withResolvers<Error | null>();
@@ -14,7 +17,7 @@ export class PgRawRequest implements pg.Submittable {
     this.#bytesLeft = maxBytes;
   }
 
-  /** Null if it is too long. */
+  /** The bytes of all replies; null if they exceed `maxBytes`. */
   get answer(): Uint8Array | null {
     return this.#bytesLeft < 0 ? null : Buffer.concat(this.#chunks);
   }
@@ -22,7 +25,7 @@ export class PgRawRequest implements pg.Submittable {
   submit({ stream }: pg.Connection): void {
     const keep = (chunk: Buffer): void => {
       this.#bytesLeft -= chunk.length;
-      // The parser of `pg` writes into the chunks that it gets.
+      // Keep a copy, because the parser of `pg` writes into the chunks that it gets.
       if (this.#bytesLeft >= 0) this.#chunks.push(Buffer.from(chunk));
     };
     stream.prependListener('data', keep);

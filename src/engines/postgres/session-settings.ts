@@ -1,8 +1,9 @@
 import type { PgConnection } from './connection.ts';
 
 /**
- * Begins a request with a short question of replab, which must not fail because of the defaults of a role. A standby
- * refuses `serializable`. The statements of one request are one transaction, so both settings end with it.
+ * A prefix for replab's own short queries, which must not fail because of a role's defaults: its `statement_timeout`,
+ * or the isolation level `serializable`, which a standby refuses. The statements of one request are one transaction,
+ * so both settings end with the request.
  */
 export const withoutRoleLimits =
   'set local statement_timeout = 0; set transaction isolation level read committed;';
@@ -22,7 +23,7 @@ const pinned = {
   lc_monetary: 'C',
   quote_all_identifiers: 'off',
   standard_conforming_strings: 'on',
-  // A query whose rows a policy would filter fails then.
+  // A query then fails if a policy would hide rows from it.
   row_security: 'off',
   // Compiling a query of the catalog would take longer than running it.
   jit: 'off',
@@ -38,7 +39,10 @@ const beginSnapshot = [
   "select set_config('transaction_timeout', '0', true) where current_setting('transaction_timeout', true) is not null",
 ].join(';');
 
-/** Reads one moment under fixed settings. They are local, so that a pooler passes none of them on to other clients. */
+/**
+ * Runs `read` in one read-only snapshot, under the `pinned` settings. These are local to the transaction, so that a
+ * pooler passes none of them on to other clients.
+ */
 export async function inPgSnapshot<T>(connection: PgConnection, read: () => Promise<T>): Promise<T> {
   try {
     await connection.query(beginSnapshot);
@@ -48,6 +52,9 @@ export async function inPgSnapshot<T>(connection: PgConnection, read: () => Prom
   }
 }
 
-/** The column `unflushed`: a default of the server, of a role or of a database lets a commit end before it is in the WAL. */
+/**
+ * The column `unflushed`: true if the server, a role or a database has the default `synchronous_commit = off`. A kill
+ * can then lose acknowledged commits.
+ */
 export const unflushedColumn = `(select reset_val = 'off' from pg_settings where name = 'synchronous_commit')
   or exists (select from pg_db_role_setting, unnest(setconfig) one where one ~* '^synchronous_commit=(off|false|no|0)$') as unflushed`;

@@ -84,7 +84,10 @@ export const pgCommonSettings: readonly SettingDefinition[] = [
 const commitLevels = { received: 'remote_write', durable: 'on', applied: 'remote_apply' };
 const readKeepMb = (options: ModeOptions): number => Math.ceil(readSettings(options).logKeepBytes / 2 ** 20);
 
-/** An idle connection ends if a round trip takes half of the timeout, so only automatic failover gets the short one. */
+/**
+ * The long timeout for replication. An idle connection ends if a round trip takes half of its timeout. So the shorter
+ * --election-timeout itself applies only to receivers under automatic failover.
+ */
 const readPatientMs = (options: ModeOptions): number =>
   Math.min(4 * readSettings(options).electionTimeoutMs, 2 ** 31 - 1);
 
@@ -222,7 +225,7 @@ export const pgSettingTable: SettingTable = {
   }),
 };
 
-/** If `sync` names the leader itself, any follower counts, as with the built-in nodes. */
+/** The node's `synchronous_standby_names`. If `sync` names this node, any other counts, as with the built-in nodes. */
 function nameSyncStandbys(node: ServerNode): string {
   const { options, members } = node.readSetting();
   const { sync } = readSettings(options);

@@ -32,7 +32,7 @@ export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransaction
     return { ok: false, code: 'sql-error', detail };
   }
 
-  // A statement keeps its comments, for the log of the server. The line break ends the last one.
+  // A statement keeps its comments, for the log of the server. The added line break ends a trailing `--` comment.
   const statements = Array.from(listSpans(filled, pgGrammar), ({ start, end }) => {
     const text = `${filled.slice(start, end)}\n`;
     return { text, head: listWords(text, pgGrammar, 5).join(' ') };

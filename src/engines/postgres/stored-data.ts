@@ -12,10 +12,11 @@ import { inPgSnapshot } from './session-settings.ts';
 import { beginPgWalk, createPgScan } from './walk.ts';
 
 /**
- * One row for each column. `serial`: a sequence fills it. `whole`: it is an integer. Unlike `diff`, this includes unlogged
- * tables, and reads partitions through their parent: the partition of a row may depend on a time or an id. The queries are
- * plain, because each runs in a new session whose caches are empty. `pg_get_expr` gets no table, because it would wait for
- * its lock.
+ * One row for each column of the users' tables. `serial`: a sequence fills it. `whole`: it is an integer.
+ * - Unlike `diff`, this includes unlogged tables, and reads partitions through their parent, because the partition of
+ *   a row may depend on a time or an id.
+ * - The catalog queries are kept simple, because each runs in a new session whose caches are empty.
+ * - `pg_get_expr` gets 0 in place of the table, because it would wait for a lock on that table.
  */
 const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and strpos(
     pg_get_expr((select adbin from pg_attrdef where adrelid = c.oid and adnum = attnum), 0), 'nextval('
@@ -31,8 +32,8 @@ type ColumnRow = Record<
 
 /**
  * One row for each column of a primary or foreign key: `own` is its number, and `target` that of the column it references.
- * Hibernate and others call `nextval` themselves. So if some sequence belongs to no column, any primary key of one column
- * may be `drawn` from it.
+ * `drawn`: the key may come from a sequence, although its default does not say so. Hibernate and others call `nextval`
+ * themselves, so this holds for every single-column primary key if some sequence belongs to no column.
  */
 const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, unnest(confkey) as target,
   contype = 'p' and cardinality(conkey) = 1 and exists (
@@ -80,6 +81,7 @@ async function readDatabase(
 ): Promise<Omit<StoredData, 'keys'>> {
   const tables: DataTable[] = [];
   const unread: StoredData['unread'][number][] = [];
+  // With `only`, the program still runs, and may hold a lock until this read ends.
   if (only !== undefined) await connection.query("set local lock_timeout = '200ms'");
   const byTable = Map.groupBy(await connection.query<ColumnRow>(selectColumns), ({ oid }) => oid);
   if (byTable.size === 0) return { tables, unread };

@@ -40,7 +40,7 @@ function readNumeric(text: string): ColumnValue {
   return String(Number(short)) === short ? readReal(short) : text;
 }
 
-/** A value as a literal of SQL. Texts have no type, so the server converts them as it does for parameters. */
+/** A value as an SQL literal. A string gets no cast, so the server infers its type as it does for a parameter. */
 export function writePgValue(value: ColumnValue): string {
   if (value === null) return 'null';
   if (typeof value === 'string') return quotePgText(value);

@@ -35,7 +35,10 @@ export async function readPgLog(
   }
 }
 
-/** The server decodes a whole range before it applies a limit, so the range begins small and grows. */
+/**
+ * The first `limit` records after the offset `after`, or the newest ones if that is null. The server decodes a whole
+ * range of the WAL before it applies a limit, so the range begins small and grows.
+ */
 async function readRange(
   connection: PgConnection,
   schema: string,

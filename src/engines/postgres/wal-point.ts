@@ -16,11 +16,11 @@ export interface PgFacts {
   readonly mayReadFiles: boolean;
   /** The `statement_timeout` of the role or the server; Infinity without one. */
   readonly statementLimitMs: number;
-  /** It has `client_connection_check_interval` on every platform. */
+  /** The server's version supports `client_connection_check_interval` on every platform. */
   readonly checksClients: boolean;
   /** The server follows by logical replication, so its log points are in the WAL of the publisher. */
   readonly isSubscriber: boolean;
-  /** The table of keys is in the schema `replab`, which the search path lacks. */
+  /** `replab_kv`, the table for `put` and `get`, is in the schema `replab`, which the search path lacks. */
   readonly hidesKeys: boolean;
 }
 
@@ -66,10 +66,10 @@ export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
 }
 
 /**
- * A query for the point up to which reads show the WAL.
+ * A query for the server's current point: the flushed WAL of a primary, or the replayed WAL of a standby.
  * - A standby takes its timeline from the WAL receiver, or else from the newest WAL file. The control file is the last
  *   choice, because it names a timeline only after a checkpoint.
- * - The LSN is read before the timeline, because an old LSN on a newer timeline is still a true point.
+ * - The LSN is read before the timeline. If the timeline changes in between, the old LSN is part of the new one too.
  * - A subscriber has two points: later reads show at least `shown`, and earlier ones have seen at most `reached`.
  */
 export function selectPgPoint(
@@ -127,8 +127,9 @@ export const walPageBytes = 8192;
 const longestPageHeader = 40;
 
 /**
- * Reads write WAL too, for hint bits and pruning. No commit follows them, so a primary flushes only their full pages.
- * Its position is then inside a record for up to 15 s, and no standby can reach it.
+ * Whether a primary's flushed WAL (`lsn`) ends in the middle of a record, where no standby can reach it. `newest` is
+ * its insert position. Even a SELECT can write WAL, for hint bits and pruning. No commit follows, so the primary
+ * flushes only the full pages of that WAL, and the remainder up to 15 s later.
  */
 export function endsInsideRecord({
   standby,

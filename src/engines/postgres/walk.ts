@@ -18,7 +18,7 @@ const beginSum = "set local work_mem = '32MB'; set local max_parallel_workers_pe
 /** A cast of these types to text loses nothing, unlike one of `bpchar` or one that a user has defined. */
 const castTypes =
   /^(?:smallint|integer|bigint|numeric|boolean|text|character varying|uuid|date|timestamp with(?:out)? time zone|jsonb?|bytea)$/;
-/** The depth of an expression is limited. */
+/** Each cast column nests the hash one level deeper, and the server limits the depth of an expression. */
 const maxCastColumns = 100;
 
 interface WalkedTable extends Pick<TableScan, 'id' | 'holdsKeys'>, Omit<PgTable, 'name' | 'path'> {
@@ -26,9 +26,9 @@ interface WalkedTable extends Pick<TableScan, 'id' | 'holdsKeys'>, Omit<PgTable,
 }
 
 /**
- * A 64-bit hash of a row, under the settings of `inPgSnapshot`. The text of `row()` would do for all columns, but its
- * quoting takes twice as long as a chain in which the hash of each value is the seed for the next. Logical replication
- * matches columns by name, so their order does not count.
+ * An SQL expression for a 64-bit hash of a row, under the settings of `inPgSnapshot`. Columns of `castTypes` form a
+ * chain, in which the hash of each value is the seed for the next. The others are hashed as the text of one `row()`,
+ * whose quoting takes twice as long. Columns are sorted, because logical replication matches them by name.
  */
 export function hashPgRow({ columns, types }: Pick<PgTable, 'columns' | 'types'>): string {
   const hash = (text: string, seed: string): string => `hashtextextended(${text} collate "C", ${seed})`;
@@ -36,13 +36,13 @@ export function hashPgRow({ columns, types }: Pick<PgTable, 'columns' | 'types'>
     .filter((_, at) => castTypes.test(types[at]!))
     .toSorted()
     .slice(0, maxCastColumns);
-  const rest = columns.filter((name) => !cast.includes(name)).toSorted();
-  let chain = rest.length === 0 ? '0' : hash(`row(${rest.map(quoteName).join()})::text`, '0');
+  const uncast = columns.filter((name) => !cast.includes(name)).toSorted();
+  let chain = uncast.length === 0 ? '0' : hash(`row(${uncast.map(quoteName).join()})::text`, '0');
   for (const name of cast) {
     const column = quoteName(name);
     // `#` is XOR. It tells NULL from the 0 or '' that takes its place below.
     const seed = `${chain} # num_nulls(${column})`;
-    // The function for a bigint would not do, because it first folds the value to 32 bits.
+    // Only `integer` skips the cast to text. The hash function for a bigint would first fold the value to 32 bits.
     const isInteger = types[columns.indexOf(name)] === 'integer';
     chain = isInteger
       ? `hashint4extended(coalesce(${column}, 0), ${seed})`
@@ -68,7 +68,8 @@ export function createPgScan(
     await connection.query('rollback to reading');
     throw new ScanRefusal(error.message);
   };
-  // The union hides the statistics. With them, the planner expects a bucket for each row, and sorts the table on disk.
+  // The union with no rows hides the table's statistics from the planner, which would otherwise expect a bucket for
+  // each row, and sort the table on disk.
   const summed = `(table ${from} union all select * from ${from} where false) summed`;
   return {
     id,

@@ -30,8 +30,9 @@ export async function readPgAncestors(
 }
 
 /**
- * A promotion takes the first number that has no history file, so two standbys that know nothing of each other take the
- * same one. A file without entries reserves a number. It must stay, because standbys fetch all files up to the newest.
+ * Keeps a promotion from reusing the timeline of one of the `taken` branches. PostgreSQL takes the first number that
+ * has no history file, so two standbys that know nothing of each other would take the same one. A history file without
+ * entries reserves its number. The file must stay afterwards, because standbys fetch all files up to the newest.
  */
 export function reserveTimelines(dir: string, taken: readonly string[]): void {
   for (let timeline = Math.max(0, ...taken.map(readTimeline)); timeline > 1; timeline -= 1) {
@@ -41,8 +42,8 @@ export function reserveTimelines(dir: string, taken: readonly string[]): void {
 }
 
 /**
- * A standby refuses to start if it has the history of a newer timeline that forked before the end of its log. It fetches
- * these files again when it connects.
+ * Deletes the history files of timelines that are newer than all WAL of a standby. The standby would refuse to start
+ * if such a timeline forked before the end of its log. It fetches the files again when it connects.
  */
 export function forgetUnusedTimelines(dir: string): void {
   const wal = join(locatePgFiles(dir).data, 'pg_wal');

@@ -56,7 +56,7 @@ function readFiles(
   env: NodeJS.ProcessEnv,
   mustVerify: boolean,
 ): Partial<TlsSettings> {
-  // libpq skips a missing file that it can do without. In a URL, that would hide a typing error.
+  // As in libpq, a missing file is skipped unless it is needed. But one that the URL names must exist, to catch typos.
   const find = (name: PgParameter, usual: string, isNeeded = false): Setting | undefined => {
     const file = parameters[name] ?? findHomeFile(env, `.postgresql/${usual}`);
     if (file === undefined) return undefined;
