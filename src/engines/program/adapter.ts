@@ -6,7 +6,7 @@
  *     a client, c7   to the open request that it replies to
  *     a service      to a store in the supervisor, such as lin-kv
  *
- * A *mistake* of the program is reported as a clause that begins with `it`, and quotes the line.
+ * A *mistake* is a breach of the protocol. It is reported as a clause that quotes the line, such as "it printed …".
  */
 import type { Writable } from 'node:stream';
 import { createRng } from '../../lib/rng.ts';
@@ -29,10 +29,10 @@ import { quoteStart } from '../../lib/controls.ts';
 import { formatJson } from '../../lib/exact-json.ts';
 
 const clock = { now: () => performance.now(), wall: () => Date.now(), timerMs: (ms: number) => ms };
-/** An older message says nothing about the present speed of the links. */
+/** `report` gives the transit time of the last message from a peer (`hopMs`) only if it arrived this recently. */
 const recentMs = 2000;
 
-/** A link belongs to the process that sends, whatever `src` says. */
+/** A message takes the links of the node whose program has printed it, whatever its `src` says. */
 export class ProgramAdapter {
   /** Counts the starts of this node. */
   readonly boot: number;
@@ -100,6 +100,7 @@ export class ProgramAdapter {
     return answer;
   }
 
+  /** Writes a message that has passed no link to the program. It is dropped if the program has too much unread. */
   deliver(envelope: Envelope): void {
     if (this.#stdin.writableLength > programLimits.unreadBytes) this.#counters.count('queue-full');
     else this.#write(formatJson({ id: this.#network.nextId(), ...envelope }));
@@ -143,7 +144,7 @@ export class ProgramAdapter {
     return null;
   }
 
-  /** Takes a state line. Returns the reason why the program must end, as a clause, or null. */
+  /** Takes a state line (`replab: {…}` on standard error). Returns why the program must end, as a clause, or null. */
   notePrinted(line: string): string | null {
     const tooDeep = describeTooDeep('it printed a state line', line);
     if (tooDeep === null) this.#noteMistake(this.#known.notePrinted(line));
@@ -176,7 +177,7 @@ export class ProgramAdapter {
     });
   }
 
-  /** A program that does not read leaves its messages in the links, whose queues have limits. */
+  /** Writes the messages of peers to the program. While it does not read, they wait in the links' bounded queues. */
   #passArrived(): void {
     const arrived = this.#transport.lane('log', 0);
     while (this.#isGreeted && !this.#stdin.writableNeedDrain) {
@@ -199,7 +200,7 @@ export class ProgramAdapter {
     stdin.write(`${line}\n`);
   }
 
-  /** Probes and clients use what the program printed earlier. An exception then counts against the node, and gives null. */
+  /** Runs `work`, which uses earlier output of the program. An exception counts as its mistake, and gives null. */
   #guard<T>(work: () => T): T | null {
     try {
       return work();

@@ -71,12 +71,12 @@ export class ProgramClients {
     const hasReplyType = ({ body: { type } }: OpenRequest): boolean =>
       body.type === 'error' || body.type === `${type as string}_ok`;
 
-    // A late reply names an earlier request. A higher number belongs to no request of this client.
+    // An id is possible if the client has used it, even for a request that is closed by now. That is a late reply.
     const repliedId = body.in_reply_to;
     const isPossibleId =
       typeof repliedId === 'number' &&
       [...requests.values()].every(({ client }) => repliedId <= client.lastId);
-    // Without a possible id, the first request that fits the type gets the error.
+    // A missing or impossible id is a mistake. It is reported to the first open request that the reply's type fits.
     const [id, request] = isPossibleId
       ? [repliedId, requests.get(repliedId)]
       : ([...requests].find(([, open]) => hasReplyType(open)) ?? []);

@@ -77,7 +77,7 @@ function hasCode(exchange: MessageExchange, code: number): boolean {
   return exchange.type === 'answer' && exchange.code === code;
 }
 
-/** No copy is known, not even one at the node that has answered. */
+/** replab cannot know which nodes have stored a write, not even the one that has answered. So `copies` is 0. */
 function succeed(result: Result): Exchange {
   return {
     type: 'answer',

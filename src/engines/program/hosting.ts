@@ -11,7 +11,7 @@ export const programHosting: EngineHosting = {
     assert(program !== undefined, 'a cluster of programs has a command');
     const network = new ProgramNetwork();
     return Promise.resolve({
-      // The process has a limit of its own for `init`, and says more about its failure.
+      // This is generous, so that the limit of `ProgramProcess` for `init` comes first, with its more exact error.
       bootMs: 3 * programLimits.initMs,
       disk: plainDisk,
       start(options) {
@@ -20,6 +20,7 @@ export const programHosting: EngineHosting = {
       },
     });
   },
-  // With this, the cluster has a reaper, which also ends the children of programs if the supervisor dies.
+  // There is nothing to clean up. But an engine with `cleanUp` always gets a reaper: a process that also ends the
+  // children of programs if the supervisor dies.
   cleanUp: () => Promise.resolve(),
 };

@@ -19,7 +19,10 @@ import { programLimits } from './protocol.ts';
 export const stateMark = 'replab:';
 
 const maxAnswers = 1000;
-/** A longer line is hashed when it arrives, because a probe would hash those of all nodes without a pause. */
+/**
+ * The values of a state line are hashed when a probe asks for them, unless the line is longer than this. Then they are
+ * hashed on arrival, because a probe would hash the long lines of all nodes without a pause.
+ */
 const longCharacters = 256 * 1024;
 const writeReplies: ReadonlySet<unknown> = new Set(['write_ok', 'cas_ok', 'add_ok', 'broadcast_ok']);
 
@@ -57,6 +60,7 @@ interface Printed {
 export class KnownState {
   #reported: Told = { role: null, leader: null, epoch: null, position: null };
   #printed: Printed | null = null;
+  /** Infinity while no position is known, so that it cannot be outdated. */
   #positionPrintedMs = Infinity;
   #lastWriteAskedMs = -Infinity;
   #answerCharacters = 0;

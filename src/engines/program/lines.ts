@@ -12,12 +12,12 @@ export interface LineHandlers {
   onTooLong(start: string): void;
 }
 
-/** After this much work on one chunk, other work gets a turn. A short line can be costly, as the read of a large value. */
+/** The longest work on one chunk. The limit is a time, because even a short line can ask for a large value. */
 const turnMs = 50;
-/** All readers of the process then rest together. Else a command would wait for a costly line of each node. */
+/** Set while all readers pause. If each paused alone, a command would wait for a costly line of every node. */
 let resting: Promise<unknown> | null = null;
 
-/** Reads lines of at most `maxBytes`. Returns a function that gives the text after the last line's end. */
+/** Reads lines of at most `maxBytes`. Returns a function that gives the unfinished last line. */
 export function readLines(stream: Readable, maxBytes: number, handlers: LineHandlers): () => string {
   let pieces: Buffer[] = [];
   let bytes = 0;

@@ -76,7 +76,7 @@ export class ProgramMessenger implements Messenger {
       if (this.#socket === socket)
         this.#end({ type: isConnected ? 'lost' : 'unreachable', detail: connectionEndings.byNode });
     });
-    // The values of a poll are a program's line, with more quotes and the ages.
+    // The reply to `poll` can be much longer than the program's own line: it adds quotes, and an age for each value.
     readLines(socket, 8 * programLimits.lineBytes, {
       onLine: (line) => {
         const answer = parseExactJson(line) as PortLine;

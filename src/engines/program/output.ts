@@ -56,8 +56,8 @@ export class ProgramOutput {
 
   /** `fault`: why replab has ended the program. The log gets it too, because errors send the user there. */
   close(fault: string | null): void {
-    const rest = this.#readUnfinishedError();
-    if (rest !== '') this.#addToLog(rest);
+    const unfinished = this.#readUnfinishedError();
+    if (unfinished !== '') this.#addToLog(unfinished);
     if (fault !== null) this.#unlogged += `replab ended the program: ${fault}\n`;
     this.#writeLog();
     this.#closeLog();
@@ -89,11 +89,14 @@ export class ProgramOutput {
   }
 }
 
-/** Lines within all limits can still add up, as the tokens of many clients do. No `catch` helps once the heap is full. */
+/**
+ * Whether the supervisor's heap is more than half full. Lines within all limits can still add up, as when replab keeps
+ * a large `token` for each of many clients. This must be seen early, because no `catch` helps once the heap is full.
+ */
 function isHeapFull(): boolean {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   if (used < 0.6 * limit) return false;
-  // Garbage must not count, and this query collects it first.
+  // Garbage must not count. `queryObjects` is called only because it forces a full garbage collection.
   queryObjects(ProgramOutput);
   return getHeapStatistics().used_heap_size > 0.5 * limit;
 }

@@ -56,6 +56,7 @@ export class ProgramProcess implements NodeProcess {
   #isAskedToEnd = false;
   /** The lines that a killed program has left in its pipes die with it. */
   #isKilled = false;
+  /** The processes that `kill` has signalled. `#cleanUp` waits for their end. */
   readonly #dying: ProcessIdentity[] = [];
 
   constructor(start: NodeStart, program: NodeProgram, network: ProgramNetwork) {
@@ -86,7 +87,7 @@ export class ProgramProcess implements NodeProcess {
     this.#adapter = adapter;
     await this.#start.admitPeers?.(ports.replicationPort);
     this.#reachable.resolve();
-    // A program may send at its `init`, and without a fault no message may get lost.
+    // Wait until the links lead to all started nodes. A program may send at once, and only a fault may lose a message.
     await Promise.all([...this.#network.members.values()].map(({ reachable }) => reachable));
     this.#child.run(this.#program, init.dir);
     if (await this.#awaitGreeting(adapter)) {
@@ -112,18 +113,21 @@ export class ProgramProcess implements NodeProcess {
     return answer !== null && 'body' in answer && this.#killReason === null;
   }
 
-  /** At the end of its input a program ends, and that flushes its output. So an answer that comes then was in a buffer. */
+  /**
+   * Finds out why `init` got no reply, by closing the program's input. A program then ends, which flushes its output.
+   * So a reply that comes only now was stuck in a buffer.
+   */
   async #explainSilence(greeted: Promise<unknown>): Promise<string> {
     const silence = `it did not answer \`init\` within ${programLimits.initMs / 1000} s`;
     this.#killReason = silence;
     this.#child.stdin.end();
     const hasAnswered = (await within(greeted, endMs)) !== null;
-    const rest = this.#output.readUnfinished();
+    const unfinished = this.#output.readUnfinished();
     if (hasAnswered)
       this.#killReason = `${silence}, but only when its input ended; it must flush standard output after each message, and read its input line by line`;
     else
       this.#killReason =
-        rest === '' ? silence : `${silence}, and printed no line break after ${quoteStart(rest)}`;
+        unfinished === '' ? silence : `${silence}, and printed no line break after ${quoteStart(unfinished)}`;
     return this.#killReason;
   }
 
@@ -196,7 +200,7 @@ export class ProgramProcess implements NodeProcess {
     void this.kill();
   }
 
-  /** The system gives the number of a group to no new process while the group has members. */
+  /** This also reaches the children of a program that has exited. A group's id is not reused while it has members. */
   #signalGroup(signal: NodeJS.Signals): void {
     tryOr(() => process.kill(-this.identity.pid, signal), false);
   }

@@ -4,7 +4,10 @@ import { programEngineName } from '../../model/spec.ts';
 import { customMode } from '../../replication/custom/mode.ts';
 import type { EngineDescriptor } from '../engine-descriptor.ts';
 
-/** Each node runs a program of the user, which speaks the JSON lines of Maelstrom. */
+/**
+ * The descriptor of nodes that run a program of the user, which speaks the JSON lines of Maelstrom. `Engine` in
+ * `cluster/servers/kind.ts` describes the fields.
+ */
 export const programEngine: EngineDescriptor = {
   name: programEngineName,
   aliases: [],
