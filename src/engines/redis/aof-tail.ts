@@ -26,7 +26,7 @@ import { isRedisMaster } from './log-point.ts';
 interface Mark {
   readonly offset: number;
   readonly bytes: number;
-  /** A server that has begun with an empty disk does not count its base file. */
+  /** Whether `bytes` includes the base file of the AOF. It does not if the server has begun with an empty disk. */
   readonly countsBase: boolean;
 }
 
@@ -44,6 +44,7 @@ const maxMarks = 100_000;
  */
 const knownVersions = /^(?:Redis (?:7\.\d+|8\.[0-8])|Valkey (?:[78]\.\d+|9\.[01]))\./;
 
+/** Keeps the marks of one server while it is a master, and reads its dropped writes after a failover. */
 export class AofOffsets {
   readonly #node: { readonly id: string; readonly dir: string };
   readonly #line: RedisLine;
@@ -88,7 +89,10 @@ export class AofOffsets {
     });
   }
 
-  /** `next` is the new master. `filter`: why the new master may also lack writes from before the fork. */
+  /**
+   * Returns a reader of the writes after the offset `fork`. `next` is the new master. `filter` describes a setting by
+   * which it may also lack writes from before the fork. A result with `unknown` says why its list may be incomplete.
+   */
   openTail(fork: number, next: Server, filter: string | null): TailReader {
     const { id } = this.#node;
     const marks = this.#marks;
@@ -116,10 +120,11 @@ export class AofOffsets {
       const now = tail.count > 0 ? await this.#askInfo() : before;
 
       // The server may have changed its files meanwhile, so check whether the result holds.
-      // A replica that needed no full copy had nothing after the fork, and its file goes on with the new master's writes.
+      // If it follows now and needed no full copy, it had nothing after the fork: `tail` has the new master's writes.
       if (tail.count > 0 && (now ?? this.#info!).get('master_replid2') === branch)
         return new TailBuilder().finish(filter);
-      // A replica has new files after its full copy. A master may have died before a probe saw its rewrite.
+      // New files are harmless at a replica, whose full copy made them. At a master they show a rewrite, which no probe
+      // may have seen before the master died.
       const hasNewFile = isRedisMaster(now ?? this.#info!) && this.#listFiles().at(-1) !== files.at(-1);
       if (this.#marks !== marks || hasNewFile)
         return { ...tail, unknown: `${id} has rewritten its append-only file, or turned it off` };
@@ -142,7 +147,10 @@ export class AofOffsets {
     );
   }
 
-  /** The base file, and then the others in their order. Redis 8 adds offsets to their lines when it stops. */
+  /**
+   * The files of the AOF, from its manifest: the base file, and then the incremental ones in their order. A line may
+   * have further fields, such as the offsets that Redis 8 adds when it stops.
+   */
   #listFiles(): readonly string[] {
     const dir = join(this.#node.dir, 'appendonlydir');
     const manifest = tryOr(() => readFileSync(join(dir, 'appendonly.aof.manifest'), 'utf8'), '');
@@ -162,7 +170,10 @@ export class AofOffsets {
   }
 }
 
-/** `readShared` gives the writes between the mark and the fork, which both servers have. `main` is the database of the URLs. */
+/**
+ * Lists the writes in the file from the byte `start` on, apart from the first ones, which `readShared` gives: those
+ * between the mark and the fork, which both servers have. `main` is the cluster's default database.
+ */
 async function readWrites(
   { path, start }: { readonly path: string; readonly start: number },
   main: string,
@@ -186,7 +197,7 @@ async function readWrites(
   return tail.finish();
 }
 
-/** The database at a place in the file, which has a SELECT only where that changes. */
+/** The database that is selected at the byte `end`. The file has a SELECT only where the database changes. */
 async function findSelected(path: string, end: number): Promise<string> {
   let database = '0';
   let text = '';
@@ -206,7 +217,7 @@ async function readStream(
 ): Promise<readonly RedisCommand[]> {
   if (from === to) return [];
   const info = parseRedisInfo(await line.call(['INFO', 'replication']));
-  // Otherwise the server would begin a full copy.
+  // A PSYNC for an offset that the backlog lacks would make the server begin a full copy.
   if (info.get('master_replid2') !== branch || Number(info.get('repl_backlog_first_byte_offset')) > from + 1)
     throw new Error('the backlog of the new master lacks the fork (see --log-keep)');
   const socket = createConnection({

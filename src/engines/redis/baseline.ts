@@ -20,7 +20,7 @@ export async function exportRedisBaseline(line: RedisLine, disk: string, to: str
   await copyFile(join(disk, 'dump.rdb'), join(to, baselineFile));
 }
 
-/** Gives the snapshot the name that the server loads. An append-only file may begin with a snapshot. */
+/** Renames the snapshot to the file that the server loads. That works for an AOF too, which may begin with an RDB. */
 export async function placeRedisBaseline(disk: string, isAppendOnly: boolean): Promise<void> {
   const file = join(disk, baselineFile);
   if (existsSync(file)) await rename(file, join(disk, isAppendOnly ? 'appendonly.aof' : 'dump.rdb'));

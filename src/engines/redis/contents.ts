@@ -39,7 +39,7 @@ export async function readRedisContents(
         const type = readScalar(requireReply(types[i]!))!;
         const value = await showValue(connection, key, type, requireReply(replies[i]!));
         if (value !== null) pairs.add([name, value]);
-        // The pair has the type alone, so a key that is missing or has another type still is a difference.
+        // A key of an unreadable type has got a pair with just that type. So `diff` still sees if it is missing.
         if (reads[i] === null) unread.push({ name, reason: `it cannot read the type ${type}` });
       } catch (error) {
         if (!(error instanceof RedisError)) throw error;
@@ -95,7 +95,7 @@ async function showGroups(connection: RedisConnection, key: string): Promise<str
   return groups.join('');
 }
 
-/** A text that begins with a mark such as `(list)` or `(db 1)` must not equal the thing that the mark stands for. */
+/** A string that itself begins like `(list)` or `(db 1)` gets the prefix `(text)`, so that it differs from those. */
 function showText(bytes: string): string {
   return (/^\([\w -]+\)/.test(bytes) ? '(text) ' : '') + showRedisBytes(bytes);
 }

@@ -27,7 +27,10 @@ import { AofOffsets } from './aof-tail.ts';
 
 const hourMs = 3_600_000;
 
-/** The data change only together with one of these fields of INFO. A snapshot or a full copy resets the first one. */
+/**
+ * The fields of INFO that make up `dataVersion`: whenever the data change, one of them does. The first one alone would
+ * not do, because a snapshot or a full copy resets it.
+ */
 const changeFields = [
   'rdb_changes_since_last_save',
   'rdb_bgsave_in_progress',
@@ -61,6 +64,7 @@ export class RedisControl implements LeaderControl {
   readonly #saves = new SerialQueue();
   #lastHeard = { state: '', atMs: 0 };
   #creatingBacklog: Promise<void> | null = null;
+  /** A switchover has paused the writes: see `#hold`. */
   #isHeld = false;
   #aofOffsets: AofOffsets | null = null;
 
@@ -125,7 +129,7 @@ export class RedisControl implements LeaderControl {
   async configure(): Promise<void> {
     if (this.#view.isAttached) return;
     const settings = resolveListedSettings(redisLiveSettings, this.#view);
-    // A ping after the last write would be missing at the next leader, and this node would need a full copy.
+    // No pings during a switchover: one that the next leader lacks would make this node need a full copy.
     const held = this.#isHeld ? { 'repl-ping-replica-period': String(hourMs / 1000) } : {};
     await this.#line.call(['CONFIG', 'SET', ...Object.entries({ ...settings, ...held }).flat()]);
     await this.#sentinel?.configure();
@@ -184,7 +188,7 @@ export class RedisControl implements LeaderControl {
     for (;;) {
       const info = parseRedisInfo(await this.#line.call(['INFO']));
       if (this.#view.isAttached) return info;
-      // A replica that loads a full copy has started long ago.
+      // Loading is an error only during the start. Later it means that a replica loads a full copy.
       if (info.get('loading') === '1' && this.#started === null)
         throw new Error('Redis still loads its data');
       if (!isRedisMaster(info) || info.get('repl_backlog_active') === '1') return info;
@@ -193,8 +197,8 @@ export class RedisControl implements LeaderControl {
   }
 
   /**
-   * A master counts no offsets until its first replica calls, and takes a new id then. So this pretends to be a replica
-   * for a moment, before anyone sees the first id.
+   * A master has no backlog and counts no offsets until its first replica connects, and takes a new replication id
+   * then. So this pretends to be a replica for a moment, before any status shows the first id.
    */
   async #createBacklog(): Promise<void> {
     const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(10_000));
@@ -206,7 +210,7 @@ export class RedisControl implements LeaderControl {
   #hears(info: RedisInfo): boolean {
     const isUp = info.get('master_link_status') === 'up';
     const isCopying = info.get('master_sync_in_progress') === '1';
-    // Other masters ping less often, by default every 10 s.
+    // The master of an attached server may ping too rarely for this, by default every 10 s.
     if (this.#view.isAttached) return isUp || isCopying;
     const state = [isUp, info.get('master_port'), info.get('slave_read_repl_offset')].join();
     const { options, isPatient } = this.#view.readSetting();
@@ -216,7 +220,7 @@ export class RedisControl implements LeaderControl {
     return isCopying || (isUp && performance.now() - this.#lastHeard.atMs < timeoutMs);
   }
 
-  /** Stores on disk whom the server follows, for its next start. Sentinels and users change that too, so every status does. */
+  /** Saves whom the server follows, for its next start. Each status does so, as Sentinels and users change it too. */
   #save(source: NodeId | null): Promise<void> {
     const dir = this.#started?.dir;
     if (dir === undefined) return Promise.resolve();

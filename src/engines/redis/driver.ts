@@ -118,7 +118,7 @@ async function scan(
   connection: RedisConnection,
   { after, limit }: Extract<Op, { kind: 'scan' }>,
 ): Promise<DriverOutcome> {
-  // The caller knows a key that is no text only in the form in which it was shown.
+  // Keys are ordered by the form in which they are shown, because `after` has that form, also for a binary key.
   const shown = (await listRedisKeys(connection)).map((key) => ({
     key,
     as: toRedisBytes(showRedisBytes(key)),

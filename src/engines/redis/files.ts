@@ -32,7 +32,10 @@ async function replaceFile(path: string, text: string): Promise<string> {
   return path;
 }
 
-/** The port on which this node reaches the server of another one. Sentinels need one address for all callers. */
+/**
+ * The port of the proxy at which this node reaches the server of `node`. Sentinels need one address for all callers
+ * (`hubs`). Without them, each link has a port of its own (`peers`).
+ */
 export function findRedisPort({ hubs, peers }: ServerSetting, node: NodeId): number | undefined {
   return hubs[node]?.['server'] ?? peers[node];
 }
@@ -43,6 +46,6 @@ export async function readSavedSource(dir: string): Promise<NodeId | null> {
 }
 
 export async function saveSource(dir: string, source: NodeId | null): Promise<void> {
-  // On ext4, a rename over a file waits for the disk.
+  // An unchanged file is not written again, because on ext4 a rename over a file waits for the disk.
   if (source !== (await readSavedSource(dir))) await replaceFile(join(dir, 'source'), source ?? '');
 }

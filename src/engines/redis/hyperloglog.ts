@@ -3,8 +3,9 @@ const registerCount = 16_384;
 const registerBits = 6;
 
 /**
- * The registers of a HyperLogLog; null if the string is none. Only they are data. The header has a cached count, which
- * a PFCOUNT at a replica changes, and `hll-sparse-max-bytes` chooses between two encodings.
+ * Decodes the registers of a HyperLogLog, which Redis stores as a string; null for any other string. Replicas must be
+ * compared by their registers, because the bytes of equal values can differ: a PFCOUNT at a replica changes the cached
+ * count in the header, and `hll-sparse-max-bytes` chooses between a dense and a sparse encoding.
  */
 export function readHyperLogLog(bytes: string): Uint8Array | null {
   if (!bytes.startsWith('HYLL') || bytes.length <= headerBytes) return null;
@@ -22,7 +23,10 @@ function readDense(body: Buffer): Uint8Array | null {
   });
 }
 
-/** Runs of equal registers: `00llllll` and `01llllll llllllll` for zeros, `1vvvvvll` for a value. All count from 1. */
+/**
+ * The sparse encoding has runs of equal registers: `00llllll` and `01llllll llllllll` for zeros, and `1vvvvvll` for
+ * another value. The bits `l` are the length minus 1, and `v` the value minus 1.
+ */
 function readSparse(body: Buffer): Uint8Array | null {
   const registers = new Uint8Array(registerCount);
   let filled = 0;

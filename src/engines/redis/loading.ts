@@ -10,8 +10,8 @@ import { listItems, readScalar, RedisLine } from './connection.ts';
 import { parseRedisInfo, type RedisInfo } from './info.ts';
 
 /**
- * Together they last 6 s. More would slow down clients such as ioredis, which sleep for the time that Redis estimates.
- * Redis answers its clients after each KiB, which is after about 15 filler keys.
+ * At 2 ms each, the filler keys take 6 s to load. More would slow down clients such as ioredis, which sleep for the
+ * time that Redis estimates. While it loads, Redis answers its clients after each KiB, or about 15 filler keys.
  */
 const fillerKeys = 3000;
 const slowSettings = { 'key-load-delay': '2000', 'loading-process-events-interval-bytes': '1024' };
@@ -19,6 +19,7 @@ const stepMs = 60_000;
 const tooFast = 'Redis has finished loading too early';
 
 export const whileRedisLoads: WhileLoading = async (leader, followers, work) => {
+  // The filler keys go into another database than the one that clients use.
   const first = new ReloadedServer({ ...leader, database: leader.database === '1' ? '0' : '1' });
   const others = followers.map((endpoint) => new ReloadedServer(endpoint));
   try {
@@ -50,7 +51,7 @@ async function endLoading(leader: ReloadedServer, followers: readonly ReloadedSe
 
 class ReloadedServer {
   readonly #line: RedisLine;
-  /** DEBUG RELOAD answers only at its end. */
+  /** DEBUG RELOAD has a connection of its own, because it answers only at its end. */
   readonly #reloadLine: RedisLine;
   #reload: { readonly done: Promise<unknown>; readonly settings: readonly string[] } | null = null;
 
@@ -80,7 +81,7 @@ class ReloadedServer {
   }
 
   async awaitInfo(isDone: (info: RedisInfo) => boolean): Promise<RedisInfo> {
-    // A closed connection ends the loop, whereas the line would open a new one.
+    // All polls use one connection, so that `close` ends the loop. `#line.call` would connect again.
     const connection = await this.#line.connect();
     const read = async (): Promise<RedisInfo> => parseRedisInfo(await connection.call(['INFO']));
     return await pollUntil(read, { pauseMs: 10, isDone, signal: AbortSignal.timeout(stepMs) });

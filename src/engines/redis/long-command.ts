@@ -25,7 +25,7 @@ interface LinePiece {
   readonly next: string;
 }
 
-/** An escape has at most four characters, so a valid line can be cut at one of this many neighbouring places. */
+/** The number of neighbouring places at which `cutPiece` tries to cut. An escape has at most four characters. */
 const maxCuts = 8;
 
 /** Moves past an array of bulk strings. Returns the first one, or null if the array is invalid or cut off. */
@@ -49,7 +49,7 @@ export function skipRespCommand(cursor: DumpCursor): string | null {
 
 /** Null if the quotes are not balanced. RESP has the lengths in front, so this takes a pass of its own to find them. */
 export function measureLongLine(line: DumpRange, pieceBytes = 2 ** 13): LongLine | null {
-  /** For each piece, the bytes that its last word gains in later ones. */
+  /** For each piece, the number of bytes by which its last word goes on in later pieces. */
   const gains: number[] = [];
   let name = '';
   let count = 0;

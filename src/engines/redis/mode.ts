@@ -95,5 +95,5 @@ export const redisLeaderMode: ServerMode = {
     (await import('./recipe.ts')).createRedisRecipe(given['failover'] === 'sentinel'),
 };
 
-/** With this, a replica evicts keys that its master keeps. */
+/** Matches the `--config` settings under which a replica may lack keys of its master: with this one, it evicts them. */
 export const redisFilters = /^replica-ignore-maxmemory=no/i;

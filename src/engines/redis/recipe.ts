@@ -26,7 +26,7 @@ export function createRedisRecipe(hasSentinels: boolean): ServerRecipe<LeaderCon
 
 async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerCommands> {
   const source = node.leads ? null : (node.source ?? (await readSavedSource(node.dir)));
-  // A replica whose first call fails waits a second for the next one.
+  // Let the source start first, because a replica that fails to connect waits a second before it tries again.
   if (node.isFirstStart && source !== null) await node.awaitNode(source);
 
   const setting = node.readSetting();

@@ -30,8 +30,8 @@ export const redisEngine = defineServerEngine({
   wire: 'resp',
   shardedProduct: 'Redis Cluster',
   variables: respVariables,
-  // redis-cli sends the user of a URL even if it is empty.
   databaseNames: { pattern: /^(?:\d|1[0-5])$/, expected: 'a number from 0 to 15', fallback: '0' },
+  // URLs name the user `default`, because redis-cli sends the user of a URL even if it is empty.
   login: { user: 'default', database: null },
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
   lacks: { 'a baseline with ACL users, CONFIG SET or cached scripts': 'reset loads a snapshot of the data' },

@@ -3,7 +3,7 @@ import type { ServerNode } from '../../cluster/servers/server.ts';
 import { followLogFile } from '../../cluster/servers/process/log-tail.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
-/** The lines since the start of a server fit into this, when it is first read. */
+/** The first read takes this much from the end of the log, which is enough for all lines since the server started. */
 const tailBytes = 64 * 1024;
 
 /** Turns lines of a replica's log into events. INFO does not tell a replica whether its last resync was partial. */

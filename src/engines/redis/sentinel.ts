@@ -91,7 +91,10 @@ export class SentinelControl {
     this.#line = new RedisLine({ ...view.endpoint, database: null, port: view.ports['sentinel']! });
   }
 
-  /** `configure` shortens the timeouts only after this, so that a slow start of a cluster is no reason for a failover. */
+  /**
+   * Waits until the Sentinel answers, and has heard from the master if the links allow that. `configure` shortens the
+   * timeouts only after this, so that a slow start of a cluster is no reason for a failover.
+   */
   async awaitStart({ signal, source, reaches }: ServerNode): Promise<void> {
     const connect = () => this.#line.connect().catch(() => null);
     if ((await pollUntil(connect, { pauseMs: 15, withinMs: startMs, signal })) === null)
@@ -162,11 +165,12 @@ export class SentinelControl {
   }
 
   /**
-   * By itself, a Sentinel lets a living master take writes for about ten more seconds, and these are lost. So the master
-   * refuses writes first. CLIENT PAUSE would also hold the messages of the Sentinels, which would regard it as dead.
+   * A switchover that loses no write. After SENTINEL FAILOVER alone, the old master takes writes for about ten more
+   * seconds, and these are lost. So it refuses writes first, by `min-replicas-to-write`. CLIENT PAUSE would also hold
+   * the messages of the Sentinels, which would then regard the master as dead.
    */
   async #handOver(replicas: string): Promise<void> {
-    // The Sentinel would name the master before this one, which would pass for the successor.
+    // Until its last failover ends, the Sentinel may name the previous master, which `findSuccessor` would accept.
     if (await this.isElecting(true)) throw new Error('The Sentinels have not finished their last failover');
     const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(handoverMs));
     try {
@@ -187,7 +191,7 @@ export class SentinelControl {
         return port === this.#serverPort ? null : port;
       };
       const port = await pollUntil(findSuccessor, { pauseMs: 15, withinMs: handoverMs });
-      // A Sentinel closes the clients of each server that it demotes, and only that makes them ask for the new master.
+      // Demote the old master as a Sentinel would: only a closed connection makes a client ask for the new master.
       const closeClients = ['normal', 'pubsub'].map((type) => ['CLIENT', 'KILL', 'TYPE', type]);
       if (port !== null) await this.#server.call(['REPLICAOF', '127.0.0.1', port], ...closeClients);
     } finally {

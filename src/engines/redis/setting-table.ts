@@ -49,7 +49,7 @@ export const redisProcessSettings: readonly SettingDefinition[] = [
   },
 ];
 
-/** The control sets these again while the server runs. */
+/** These can change while the server runs: `RedisControl.configure` sets them again with CONFIG SET. */
 export const redisLiveSettings: readonly SettingDefinition<ServerView>[] = [
   {
     name: 'repl-backlog-size',
@@ -131,7 +131,10 @@ export const redisServerSettings: readonly SettingDefinition[] = [
   },
 ];
 
-/** Redis has no way to only check a file. It stops at the first wrong line, so a trial ends with one. */
+/**
+ * Redis cannot check settings without starting, but it exits at the first invalid line. So `planTrial` adds a last
+ * line with this invalid port. If the error names it, all settings before it are valid.
+ */
 const lastLine = 'end-of-the-trial';
 
 export const redisSettingTable: SettingTable = {

@@ -25,9 +25,9 @@ const otherModes = new Map([
 ]);
 
 export async function requireStandalone(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
-  // Both other modes refuse SELECT.
+  // Select no database, because a Sentinel and a node of a Redis Cluster refuse SELECT.
   const connection = await RedisConnection.open({ ...endpoint, database: null }, signal);
-  const info = parseRedisInfo(await useAndClose(connection, signal, (one) => one.call(['INFO', 'server'])));
+  const info = parseRedisInfo(await useAndClose(connection, signal, (open) => open.call(['INFO', 'server'])));
   // The second name is that of Valkey.
   const other = otherModes.get(info.get('redis_mode') ?? info.get('server_mode') ?? '');
   if (other === undefined) return;

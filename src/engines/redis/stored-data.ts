@@ -78,7 +78,7 @@ async function parseValue(
         ['score', score],
       ]),
     };
-  // The id of an entry is a time.
+  // The id of a stream's entry is left out, because it is a time, and so differs between runs.
   if (type === 'stream') return { members: reply.items.map((entry) => listPairs(listItems(entry)[1]!)) };
   const texts = reply.items.map(readText);
   return { members: (type === 'set' ? texts.toSorted() : texts).map((text) => [['', text]]) };

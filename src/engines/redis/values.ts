@@ -14,7 +14,7 @@ import {
 } from './connection.ts';
 import { parseRedisInfo, type RedisInfo } from './info.ts';
 
-/** A server that others use too must not be busy with one request for long. */
+/** The number of keys to ask for at a time. A server that others use too must not be busy with one request for long. */
 export const redisBatch = 1000;
 
 /** Text as it is. Other bytes get escapes, so that different bytes never look equal. */
