@@ -48,7 +48,7 @@ export async function identifyEngine(
     servers.map(({ endpoint }) => attaching.identifyServer!(endpoint, limit)),
   ).catch(() => null);
   answered.abort();
-  return databases.find((one) => one.name === name) ?? engine;
+  return databases.find((database) => database.name === name) ?? engine;
 }
 
 function refuse(sentence: string): Error {
@@ -72,11 +72,11 @@ export async function readServerUrl(text: string, name: string, context: UrlCont
 }
 
 function findUrlEngine(text: string): ServerEngine {
-  // Only etcdctl takes HOST:PORT.
+  // HOST:PORT without a scheme means etcd, because only etcdctl takes that form.
   const scheme = /^[^/@=]+:\d+$/.test(text) ? 'etcd' : (/^(\w+):\/\//.exec(text)?.[1]?.toLowerCase() ?? '');
   const engine = databases.find(({ schemes }) => schemes.includes(scheme));
   if (engine?.attaching !== undefined) return engine;
   if (engine !== undefined) throw new UrlError(`names ${engine.title}, which replab cannot attach`);
   const known = databases.flatMap(({ attaching, schemes }) => (attaching === undefined ? [] : schemes));
-  throw new UrlError(`begins with none of ${[...new Set(known)].map((one) => `${one}://`).join(', ')}`);
+  throw new UrlError(`begins with none of ${[...new Set(known)].map((name) => `${name}://`).join(', ')}`);
 }

@@ -26,7 +26,7 @@ export const replabRunner: NodeRunner = {
   start({ node, logFile, mark, onEvent, onShutDown }) {
     const early = startedAhead.get(logFile);
     startedAhead.delete(logFile);
-    // If it has ended, its `exit` event is over. A new process then shows the cause.
+    // If the early process has died, its `exit` event was missed. A new process takes its place, and shows the cause.
     const { child, identity, logStart } =
       early !== undefined && !hasExited(early.child) ? early : spawnNode(node, logFile, mark);
     return new ReplabProcess(child, identity, { logFile, logStart, onEvent, onShutDown });

@@ -21,7 +21,8 @@ export class Pending<T> {
     const id = this.#lastId;
     if (this.#abandoned) return { id, answer: Promise.resolve(null) };
     const answer = new Promise<T | null>((resolve) => {
-      // After a stall of this process, timers fire before it reads the answers that have come in time.
+      // After a stall of this process, timers fire before it reads the answers that have come in time. `setImmediate`
+      // lets it read them first.
       const timer = setTimeout(() => setImmediate(resolve, null), Math.max(0, deadlineMs));
       const settle = (value: T | null): void => {
         clearTimeout(timer);

@@ -5,7 +5,7 @@
  *     INSERT INTO t VALUES(1,'a'); INSERT INTO t VALUES(2,'b')   →   INSERT INTO t VALUES(1,'a'),(2,'b')
  *
  * SQLite still handles defaults, constraints and conflict clauses row by row, and a node enforces no foreign keys.
- * Only `changes()`, `total_changes()` and `sqlite_sequence` wait for the end of a statement.
+ * Only `changes()`, `total_changes()` and `sqlite_sequence` can differ: SQLite updates them at the end of a statement.
  */
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import type { DumpStatement, DumpTarget } from '../../../cluster/init/dumps/contract.ts';
@@ -34,7 +34,10 @@ export class InsertJoiner {
     this.#target = target;
   }
 
-  /** Returns the text of a request, or null to send the batch as it is. After its first batch, it must get all others. */
+  /**
+   * Returns the text of a request, or null to send the batch as it is. After the first call, no batch may be skipped,
+   * because any of them may create a trigger.
+   */
   async join(batch: readonly DumpStatement[]): Promise<string | null> {
     this.#isSafe ??= await isSchemaSafe(this.#target);
     if (!this.#isSafe) return null;
@@ -42,7 +45,7 @@ export class InsertJoiner {
     const statements: string[] = [];
     let lastStart: string | undefined;
     for (const { text } of batch) {
-      // A statement that is alone in its batch may have megabytes, which would overflow the stack of the pattern.
+      // A statement that is alone in its batch may have megabytes, and matching it could overflow the stack.
       const ownStart = batch.length === 1 ? undefined : plainInsert.exec(text)?.[1];
       if (ownStart === undefined && mayNoticeJoin.test(text)) this.#isSafe = false;
       if (ownStart === undefined || ownStart !== lastStart) statements.push(text);

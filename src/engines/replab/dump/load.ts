@@ -87,7 +87,7 @@ async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<num
   return requests;
 }
 
-/** Names the uses of counters that `carryWriteCounters` cannot reach. */
+/** Warns of a DELETE FROM sqlite_sequence, and of triggers, views and defaults that read the write counters. */
 async function warnOfCounters(dump: SqliteDump, requests: number, target: DumpTarget): Promise<void> {
   if (requests < 2 && !dump.clearsSequences) return;
   for (const [name, sql] of await readTexts(target, selectUserSchema)) {
@@ -172,7 +172,7 @@ async function raiseSequence(target: DumpTarget, name: string, last: string): Pr
   const table = quoteName(name);
   const [id] = pick('id');
   const needed = pick('needed');
-  const rest = pick('needed', '');
+  const others = pick('needed', '');
   if (reached.length > 0 || id === undefined || !/^[1-9]\d*$/.test(last)) return;
 
   const [[top] = []] = await readTexts(
@@ -182,11 +182,11 @@ async function raiseSequence(target: DumpTarget, name: string, last: string): Pr
   const sql =
     top === undefined
       ? `insert into ${table} (${[id, ...needed].join()}) values (${last}${', 0'.repeat(needed.length)}); delete from ${table}`
-      : `replace into ${table} (${[id, ...rest].join()}) select ${[last, ...rest].join()} from ${table} where ${id} = ${top};
+      : `replace into ${table} (${[id, ...others].join()}) select ${[last, ...others].join()} from ${table} where ${id} = ${top};
         delete from ${table} where ${id} = ${top}; update ${table} set ${id} = ${top} where ${id} = ${last}`;
 
   const warning = `AUTOINCREMENT of ${name} goes on after its highest id, and not after ${last}.`;
-  // A dump creates its triggers later. One that exists would see these writes.
+  // A trigger on the table would fire for these writes, so give up if there is one. A dump creates its triggers later.
   const triggers = await readTexts(
     target,
     "select name from sqlite_schema where type = 'trigger' and tbl_name = ? collate nocase",

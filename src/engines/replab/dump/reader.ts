@@ -27,10 +27,10 @@ const ending = /^(?:commit|end)\b/;
 /** A node has its own settings, statistics and tables. */
 const concernsNode =
   /^(?:pragma\b(?!.*\b(?:table_|index_|quick_check))|analyze\b|vacuum$|(?:insert into|delete from|create table(?: if not exists)?) '?(?:main\.)?sqlite_(?:stat\d|sequence)\b)/;
-/** These change what later statements do, or what a program finds. */
+/** The pragmas that are left out with a warning, because they change what later statements do or a program finds. */
 const changesMeaning =
   /^pragma (?:\w+\.)?(foreign_keys|recursive_triggers|case_sensitive_like|legacy_alter_table|ignore_check_constraints|reverse_unordered_selects|query_only|user_version|application_id) ?[=(] ?'?(?! |(?:off|false|no|0)\b)/;
-/** A dump of the file of a node has these. */
+/** These match the statements for a node's own tables, which a dump of a node's data.db has. */
 const nodeKeyTable = /^CREATE TABLE kv \(key text primary key not null, value text not null\)/;
 const nodeObject = /^(?:insert into|create (?:unique )?\w+(?: if not exists)?) replab_/;
 
@@ -78,6 +78,7 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
       readsWriteCounters,
       clearsSequences,
       warnings: [...warnings],
+      // The file can be one request if all its statements are ordinary SQL, apart from a BEGIN and COMMIT around them.
       fitsRequest: count === 1 || notSqlCount === (isWrapped ? 2 : 0),
       mayLoadAfter: () => count === 1 && concernsNode.test(first),
     };

@@ -14,7 +14,7 @@ import { changesSchema, splitStatements, writesRows } from '../../../replication
 /** The digits of the two values. */
 export type WriteCounters = readonly [rowid: string, changes: string];
 
-/** The last statement of the result gives the counters for the next request. */
+/** Writes the counters into the statements of a request, and appends a SELECT that gives those for the next request. */
 export function carryWriteCounters(
   statements: readonly string[],
   [rowid, changes]: WriteCounters,
