@@ -171,7 +171,7 @@ export class ClientConnection implements Requester, Guest, Holder {
       else if (parsed.inline && isHttp(parsed.args)) this.#reset('http-on-client-port');
       else this.#execute(parsed.args, parsed.bytes);
     }
-    // Usually the commands wait for a turn, and their replies cause the flush.
+    // Usually the oldest command waits for the replica, and its reply will cause the flush.
     if (this.#ending || !this.#replies.isWaiting) this.#flushSoon();
   }
 
@@ -228,7 +228,7 @@ export class ClientConnection implements Requester, Guest, Holder {
     try {
       result = command.run(args, this.#context);
     } catch (failure) {
-      // Some commands read the store here. A request to the replica fails later, in its turn.
+      // Commands such as RL.LOG read the store at once, which can fail. A request to the replica can only fail later.
       result = error(`REFUSED turn-failed ${messageOf(failure)}`);
     }
     if (result.kind === 'ask') this.#submitRequest(result, slot, bytes);
@@ -279,7 +279,7 @@ export class ClientConnection implements Requester, Guest, Holder {
   #flushSoon(): void {
     if (this.#flushing) return;
     this.#flushing = true;
-    // So all replies of a turn leave in one write.
+    // The delay lets all replies to one batch of requests leave in one write.
     afterTask(() => {
       this.#flushing = false;
       this.#flush();

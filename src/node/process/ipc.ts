@@ -1,3 +1,8 @@
+/**
+ * The messages between the supervisor and the process of a built-in node. `init` starts it, and it replies `ready`.
+ * A message with an `id` gets a reply with the same `id`: a `probe`, for example, gets a `report`.
+ * A *turn* is one batch of a replica's inputs, in one transaction of its store.
+ */
 import type { Durability } from '../../model/spec.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
@@ -62,7 +67,7 @@ export interface NodeInit {
   readonly listeners?: Readonly<Record<string, Readonly<Record<NodeId, number>>>>;
   /** The largest number of client connections at a time; 10,000 by default. */
   readonly mostClients?: number;
-  /** Audit the stores before the start, which fails if one is damaged. Otherwise the node would end soon after. */
+  /** Check the stores for damage during the start, so that the start fails. Otherwise the node exits soon after it. */
   readonly auditFirst?: boolean;
   /** Without it, the node records no messages. */
   readonly recording?: RecordingTarget | undefined;
@@ -95,7 +100,7 @@ export type FromNode =
   | { readonly type: 'halted'; readonly id: number }
   | { readonly type: 'outcome'; readonly id: number; readonly outcome: Outcome }
   | { readonly type: 'trace'; readonly events: readonly TraceEvent[] }
-  /** Unlike traces, an order is never dropped. */
+  /** Unlike a trace, this message is never dropped. */
   | ShutDownOrder
   /**
    * The node cannot go on, and exits. `message` is for people. `store` says why its data cannot be used; null if that

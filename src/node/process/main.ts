@@ -21,12 +21,12 @@ const maxPendingTraces = 1000;
 /** After an error the process waits this long for its last message to leave. */
 const fatalMessageMs = 200;
 const internalErrorCode = 70;
-/** A start waits this long for the audit of its stores. The audit of larger stores ends later. */
+/** A start waits this long for the *audit*, which checks the stores for damage. That of larger stores ends later. */
 const firstAuditMs = 250;
 
 const machine = new Machine();
 let node: RunningNode | null = null;
-/** The same node, but already while it opens its ports. */
+/** Like `node`, but set before the ports are open, so that a change of the members in that time is not lost. */
 let createdNode: RunningNode | null = null;
 /** The latest list of members. A change can arrive while the code of the mode is loading. */
 let announced: MemberAddresses | null = null;

@@ -37,7 +37,7 @@ const itemTable = {
 };
 const stagedTables = [...copiedTables, itemTable];
 
-/** One call deletes rows for this long. To drop a table with 1 GB at once would stop the node for seconds. */
+/** Each `purgeLeftovers` deletes for this long. To drop a table with 1 GB at once would stop the node for seconds. */
 const purgeMs = 3;
 const purgeRows = 32;
 
@@ -140,7 +140,7 @@ export class SqliteCopyTables implements CopyTables {
     this.#mayHaveLeftovers = true;
   }
 
-  /** SQLite prepares all statements again, so they then use the new tables. */
+  /** Puts the staged tables in place of the live ones. SQLite then prepares all statements again, to use them. */
   #swapTables(prefix: string): void {
     this.#parts.logWriter.flush();
     for (const { name } of copiedTables) {

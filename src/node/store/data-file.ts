@@ -118,7 +118,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const copies = new SqliteCopyTables({ ...parts, capture, logWriter, tables, format: setting.format });
   const limited = new LimitedTables(tables, setting);
 
-  // The tables behind the rules of `replication/store/`, which the simulator's store in memory shares.
+  // The rules of a store are in `replication/store/`, where the simulator shares them. This is their access to SQLite.
   const medium: Medium = {
     turn,
     head,

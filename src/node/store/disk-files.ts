@@ -54,7 +54,7 @@ export async function copyDisk(from: string, to: string, as: DiskId | null): Pro
   }
 
   if (as === null || names.length === 0) return bytes;
-  // `up` leaves out a saved disk that it cannot migrate.
+  // A saved disk may still have an older schema, because `up` skips one whose migration fails.
   migrateDisk(to);
   renameDisk(join(to, nodeFileName), as);
   return bytes;

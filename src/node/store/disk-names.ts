@@ -11,7 +11,7 @@ export function isDataFileName(name: string): boolean {
   return /^data(?:-\d+)?\.db$/.test(name);
 }
 
-/** The file that a wal log copies: `pages.db` for the first shard, `pages-1.db` for the second. */
+/** The database whose pages `--log wal` replicates: `pages.db` for the first shard, `pages-1.db` for the second. */
 export function pageFileName(shard: number): string {
   return dataFileName(shard).replace('data', 'pages');
 }

@@ -73,7 +73,7 @@ export class DiskFiles {
     this.#openFiles(shards, 'count');
   }
 
-  /** Throws while node.db is closed, because the recovery of another shard has failed halfway. This shard then recovers too. */
+  /** Throws if a shard's recovery has failed halfway and left node.db closed. The caller's shard then recovers too. */
   get node(): OpenNodeFile {
     if (this.#node === null) throw new Error('node.db could not be opened again');
     return this.#node;

@@ -18,7 +18,7 @@ import type { TableItem } from '../../replication/sql/tables.ts';
 import { readItems } from './table-store.ts';
 
 const pageLimits = { rows: 256, chars: 32 * 1024 };
-/** The reader lets other work run after this many pages with keys that are newer than the snapshot. */
+/** The reader skips keys that are newer than the snapshot. After this many pages with such keys, it lets others run. */
 const pagesPerPause = 8;
 
 /** A null value: the key did not exist when the snapshot was taken. */
@@ -105,8 +105,9 @@ function readPage(table: StatementSync, from: string, before: string | null): Pa
 }
 
 /**
- * The users' tables can change their schema, so they are read through an open transaction after all, which holds checkpoints
- * back. They come first in a snapshot, and the transaction ends with their last row.
+ * Freezes the users' SQL tables. Their schema can change, so they are read in an open transaction on a second
+ * connection, although that holds checkpoints back. They come first in a snapshot, and the transaction ends with their
+ * last row.
  */
 export function freezeItems(
   file: string,

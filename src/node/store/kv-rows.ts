@@ -36,9 +36,10 @@ export function kvStatements(sql: DatabaseSync): KvStatements {
 }
 
 /**
- * UPDATE and DELETE pass the old value to a JavaScript function in their WHERE clause. RETURNING cannot give that value, a
- * SELECT would search the key twice, and for a trigger SQLite copies each page before it changes. The statements run with
- * `get`, because `run` builds a result object.
+ * Writes a key and returns its old value, which UPDATE and DELETE pass to a JavaScript function in their WHERE clause.
+ * The alternatives are worse: RETURNING cannot give the old value of an UPDATE, a SELECT would search the key twice,
+ * and with a trigger SQLite copies each page before it changes. The statements run with `get`, because `run` builds a
+ * result object.
  */
 function keyWriter(sql: DatabaseSync): KvTable['assign'] {
   let old: string | null = null;

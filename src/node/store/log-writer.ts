@@ -1,7 +1,7 @@
 /**
  * Buffers new log entries, and inserts up to 16 with one statement, which halves the cost of a row. A batch has consecutive
  * entries of one epoch and kind. Call `flush` before a statement that must see the buffered entries, and never inside a
- * savepoint.
+ * savepoint, whose rollback would lose them.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
 import type { Entry, Sealed } from '../../replication/log/entry.ts';

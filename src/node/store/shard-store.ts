@@ -108,10 +108,9 @@ class ShardStore implements SqliteStore {
   recover(): void {
     this.#endTurn();
     if (this.#failed) {
-      // `fileVersion` belongs to a connection, so it is read before the close. If the old connection cannot tell,
-      // another program may have written. Only a write between the close and a successful reopening goes unnoticed.
-      // Assuming one at each recovery would restart the audit at each write to a full disk, so that it would never
-      // finish.
+      // A new connection counts the writes of other programs from 0, so save the old count. If that cannot be read,
+      // assume one write. A write between the close and a successful reopening goes unnoticed. But assuming one at each
+      // recovery would restart the audit (`audit.ts`) at each failed turn, so on a full disk it would never finish.
       this.#earlierVersions += tryOr(() => this.#data?.fileVersion(), null) ?? 1;
       this.#files.closeToRecover(this.#shard);
     }

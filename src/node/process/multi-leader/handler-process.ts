@@ -96,11 +96,14 @@ export class HandlerProcess {
     this.#running = null;
   }
 
-  /** Each ms of a call moves the end of the rest on by two. Idle time is credited, up to `burstMs`. */
+  /**
+   * Limits the handler to half of the time: each ms of a call moves `#restsUntilMs` on by two. Up to `burstMs` of
+   * earlier idle time count as credit.
+   */
   #chargeTime(beganMs: number, endMs: number): void {
     const fromMs = Math.max(this.#restsUntilMs, beganMs - burstMs);
     this.#restsUntilMs = Math.min(endMs + longestRestMs, fromMs + 2 * (endMs - beganMs));
-    // The rest must be substantial. Otherwise further calls would keep the replica's current batch of work from ever ending.
+    // A very short rest would be over by the next call, and the replica's current batch of work might never end.
     if (this.#restsUntilMs > endMs) this.#restsUntilMs += burstMs;
   }
 

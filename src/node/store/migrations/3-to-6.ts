@@ -1,6 +1,7 @@
 /**
- * From the release f0f1354 to 56eacdda. Tables get the prefix `replab_`, and entries get `wall` and `writes`, which
- * changes their hashes and sizes. The definitions of tables are copies, because they must stay those of schema 6.
+ * Migrates from schema 3 (the release f0f1354) to schema 6 (56eacdda). Tables get the prefix `replab_`. Log entries get
+ * a time (`wall`) and a list of idempotency keys (`writes`), which changes their hashes and sizes. The definitions of
+ * tables are copied here, not imported, because they must stay those of schema 6.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { hash48 } from '../../../lib/hash.ts';
@@ -80,8 +81,8 @@ interface OldLogRow {
 }
 
 /**
- * f0f1354 never trimmed a log, so all replicas begin their chains at the same entry. Each old row goes at once, so that
- * the new rows use its pages, and the file does not double.
+ * Moves the entries to `replab_log`, with new hashes. Under schema 3 no log was trimmed, so all replicas begin at the
+ * same entry. Each old row is deleted at once, so that the new rows use its pages, and the file does not double.
  */
 function* moveLog(sql: DatabaseSync): Iterable<void> {
   const first = sql.prepare('select * from log order by idx limit 1');

@@ -94,7 +94,7 @@ export class PageTables implements TableStore {
     sql.exec('commit');
     const pageCount = sql.prepare('pragma page_count').get()!['page_count'] as number;
     let pages = this.#file.takeCommit();
-    // The first entry also has the pages of the empty database.
+    // The first entry has the whole file, because the pages of the empty database are in no earlier entry.
     if (this.#savedPages.isEmpty()) {
       this.#file.checkpoint();
       pages = [...this.#file.readPages()];

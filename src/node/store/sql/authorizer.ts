@@ -13,7 +13,7 @@ export interface SqlAction {
   readonly first: string;
   readonly second: string;
   readonly database: string;
-  /** The trigger or the view that takes the step. */
+  /** The trigger or the view that the action is part of; empty for the statement itself. */
   readonly source: string;
 }
 
@@ -28,7 +28,7 @@ const schemaChanges = codesOf(
   'ALTER_TABLE',
   'REINDEX',
 );
-/** ALTER TABLE runs `quick_check` by itself. */
+/** The allowed pragmas. `quick_check` is among them because ALTER TABLE runs it by itself. */
 const readingPragmas = [
   'table_info',
   'table_xinfo',
@@ -42,7 +42,7 @@ const readingPragmas = [
 const notReplicated = 'Temporary objects, virtual tables, ATTACH and ANALYZE are not replicated.';
 const keysAreReadOnly = 'SQL can only read the table kv. Write keys with `put`.';
 
-/** Why a user's statement may not take this step; null if it may. */
+/** Why a user's statement may not take this action; null if it may. */
 export function findDenial(action: SqlAction, rights: SqlRights): string | null {
   const { code, first, second } = action;
   if (rowWrites.includes(code)) return findWriteDenial(action, rights);
@@ -75,7 +75,7 @@ function findWriteDenial(
   rights: SqlRights,
 ): string | null {
   if (database === 'temp' && code === constants.SQLITE_INSERT) return notReplicated;
-  // SQLite refuses direct writes to its schema, but asks about its own.
+  // SQLite also asks about its own writes to the schema table. Direct ones it refuses anyway.
   if (table === 'sqlite_master' || table === 'sqlite_temp_master') return null;
   if (rights === 'read') return 'This request may only read.';
   if (table === 'kv') return keysAreReadOnly;

@@ -72,7 +72,8 @@ export class RowTables implements TableStore {
       const { result, values } = this.#runRequest(request, op, { values: presets });
       if (repeatsStatements)
         return { result, body: describeStatement(op, replacesValues ? { ...values, sequences } : undefined) };
-      // A write to a table that is not published needs an entry too, so that a repetition is recognised.
+      // Under `--publish`, a write without steps may have changed an unpublished table. It needs an entry too, so that
+      // a retry is recognised.
       const isEmpty = request.steps.length === 0 && publication === null;
       return { result, body: isEmpty ? null : this.#describeSteps(request.steps) };
     });
@@ -100,6 +101,7 @@ export class RowTables implements TableStore {
         },
       };
     });
+    // `#transact` has counted the rows in the digest, although they were rolled back.
     head().digest = digest;
     return drafted;
   }
@@ -252,8 +254,8 @@ export class RowTables implements TableStore {
   }
 
   /**
-   * `replace-values` logs the time and the seed with a statement, but that cannot make an overlapping statement safe. So it
-   * logs the rows instead, as MySQL's mixed log does.
+   * Writes the rows of a draft. A plain statement log still gets the statement. One with `replace-values` gets the rows
+   * instead, as MySQL's mixed log does, because the time and the seed cannot make an overlapping statement safe.
    */
   #commitDraft(op: SqlText, { schema, changes, result }: SqlDraft): OrRefused<Logged> {
     const { kind, replacesValues } = this.#setting.format;

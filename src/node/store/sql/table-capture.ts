@@ -15,7 +15,7 @@ import { columnValueOf, iterateValues, rowOfValues } from './column-values.ts';
 export const changeTableSchema =
   'create table replab_change (id integer primary key, source integer not null, old text, new text)';
 
-/** A trigger passes all columns of a row to one function, and SQLite allows 1000 arguments. */
+/** A trigger passes the table's index, the rowid and all columns to one function, and SQLite allows 1000 arguments. */
 export const maxColumns = 998;
 
 /** A row before or after a change. Null before an insert, and after a deletion. */

@@ -42,6 +42,7 @@ interface KnownCatalog extends Catalog {
   readonly costly: CostlyNames;
   /** A constraint or a trigger uses REPLACE. */
   readonly hasReplace: boolean;
+  /** The schema names `last_insert_rowid` or `changes`. */
   readonly readsWriteCounters: boolean;
 }
 
@@ -141,7 +142,7 @@ export class UserConnection {
     if (isSchema) {
       this.forgetCatalog();
       checkSchema(this.catalog);
-      // ALTER TABLE can have the columns of a query with which SQLite checks the table.
+      // The result of ALTER TABLE can have the columns of an internal query, with which SQLite checks the table.
       return { ...result, columns: [], rows: [] };
     }
     if (!writesRows(statement)) return result;
@@ -199,7 +200,7 @@ export class UserConnection {
     const columns = prepared.columns().map(({ name }) => name);
     const rows: (readonly ColumnValue[])[] = [];
     const more = this.#asUser(rights, number, () => {
-      // A statement with RETURNING has made all its changes before its first row.
+      // Stopping early is safe, because a statement with RETURNING has made all its changes before its first row.
       for (const values of iterateValues(prepared, params)) {
         if (this.#resultBudget.rows <= 0 || this.#resultBudget.chars <= 0) return true;
         const row = values.map(columnValueOf);

@@ -58,7 +58,10 @@ function listUnsafe(
   return reasons;
 }
 
-/** `--publish` may name a table that is created later. That looks like a typo only once some table is not in the list. */
+/**
+ * Warns of tables that `--publish` names, but that do not exist. They may be created later, so this suspects a typo
+ * only once a table exists that `--publish` does not name.
+ */
 function listMissingTables({ catalog }: UserConnection, { publication }: LogFormat): readonly string[] {
   const names = catalog.objects.filter(({ type }) => type === 'table').map(({ name }) => name.toLowerCase());
   if (publication === null || names.every((name) => publication.has(name))) return [];
