@@ -12,8 +12,9 @@ export interface Transaction {
   /** Call it before every write. */
   write(): void;
   /**
-   * Call it before a read. All reads of a turn share one transaction, because a read on its own locks and unlocks the file:
-   * a row takes 2.6 µs that way, and 0.8 µs as an array within a transaction. Outside of a turn each read stands on its own.
+   * Call it before a read. All reads of a turn share one transaction, because a read on its own locks and unlocks the
+   * file: a row takes 2.6 µs that way, and 0.8 µs within a transaction if it is fetched as an array. Outside of a turn
+   * each read stands on its own.
    */
   read(): void;
   /** The turn has written to this database. */

@@ -1,8 +1,9 @@
 /**
- * A write-ahead journal for the keys of a leaderless node. In the tables, each written key would change pages of its own in
- * every commit. So a turn (one transaction) that writes 50 keys appends just one record to the journal, and the rows stay
- * *pending* in memory. Later, all pending rows of one partition *move* to the tables together, and so share their pages. The
- * tables alone are out of date: each reader must lay the journal over them.
+ * A write-ahead journal for the keys of a leaderless node. Written straight to the tables, each key would dirty its own
+ * database pages in every commit. So a turn (one transaction) that writes 50 keys appends just one record to the
+ * journal, and the rows stay *pending* in memory. Later, all pending rows of one partition (a range of key hashes)
+ * *move* to the tables together, and so share their pages. The tables alone are out of date: each reader must lay the
+ * journal over them.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { partitionOfHash } from '../../replication/store/versions-core.ts';

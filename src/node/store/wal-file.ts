@@ -66,7 +66,7 @@ export function readCommit(
   try {
     for (let frames = from + 1; ; frames += 1) {
       const frame = readAt(handle, headerBytes + (frames - 1) * frameBytes, frameBytes);
-      // Frames without a commit are the rest of a transaction that was rolled back.
+      // Frames without a commit are left over from a transaction that was rolled back.
       if (frame === null) return { pages: [], frames: from };
       pages.set(frame.readUInt32BE(0), frame.subarray(frameHeaderBytes));
       if (frame.readUInt32BE(4) !== 0) return { pages: [...pages], frames };
@@ -105,9 +105,9 @@ export function bytesOfFrames({ pageSize }: Wal, frames: number): number {
 }
 
 /**
- * The number of frames of this generation that a checkpoint has fsynced, according to the index; 0 if there was no
- * checkpoint. A checkpoint fsyncs the WAL before it writes to the database, and the database before it updates the
- * index.
+ * The number of frames of this generation that survive a power failure because a checkpoint has fsynced them; 0 if
+ * there was no checkpoint. The index can tell, because a checkpoint fsyncs the WAL before it writes to the database,
+ * and the database before it updates the index.
  */
 export function checkpointedFrames(shmFile: string, { salts }: Wal): number {
   // The header of the index has 136 bytes, with the salts at 32, `nBackfill` at 96 and `nBackfillAttempted` at 128.

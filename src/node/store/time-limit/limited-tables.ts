@@ -1,7 +1,7 @@
 /**
- * Puts a time limit on the SQL requests of clients. node:sqlite has no interrupt and no progress handler, a join calls no
- * JavaScript, and a thread inside SQLite cannot be terminated. So a request that may run long first has a *trial* in a child
- * process, which kills itself at the limit; the client then gets `sql-time-limit`.
+ * Puts a time limit on the SQL requests of clients. node:sqlite has no interrupt and no progress handler, a long join
+ * never calls back into JavaScript, and a thread inside SQLite cannot be terminated. So a request that may run long
+ * first has a *trial* in a child process, which kills itself at the limit; the client then gets `sql-time-limit`.
  *
  * The trial opens the node's own file, and never commits. For a query, it gives the result. A write that has passed its
  * trial is then run again by the node. The child starts with the first trial, and ends with its node or after an idle
@@ -58,7 +58,7 @@ export class LimitedTables implements SqlTables {
       : this.#tables.read(op);
   }
 
-  /** An entry has no limit: a slow follower would otherwise refuse what its leader has committed. */
+  /** Applying a log entry has no time limit, or a slow follower would refuse what its leader has committed. */
   apply(body: EntryBody): string | null {
     return this.#tables.apply(body);
   }
@@ -81,7 +81,7 @@ export class LimitedTables implements SqlTables {
 
 /** Runs the trial in another process, which starts at its first use. Its locks are free when this function returns. */
 function runTrialProcess(trial: SqlTrial): TrialOutcome {
-  // An empty request checks that the child lives. One that someone has killed must not count against the statement.
+  // Ping first: if the child was killed from outside, its death must not be blamed on this statement.
   const pingReply = running?.ask({}, silenceMs) ?? restart().ask({}, silenceMs);
   if (pingReply === null) {
     stop();
@@ -95,7 +95,7 @@ function runTrialProcess(trial: SqlTrial): TrialOutcome {
 
   if (outcome !== null) return outcome;
 
-  // The child has died, and only the time tells at which limit.
+  // The child has died, and only the elapsed time tells whether it hit the time limit or the memory limit.
   stop();
   if (performance.now() - beganMs >= trial.limitMs)
     return { ok: false, code: 'sql-time-limit', detail: `the limit is ${exactDuration(trial.limitMs)}` };

@@ -1,3 +1,7 @@
+/**
+ * Runs a *trial*: a client's SQL request in a child process, which can be killed if the request takes too long. A query
+ * returns its rows. A write only shows that it ends in time: it is rolled back, and the node then runs it again.
+ */
 import { DatabaseSync } from 'node:sqlite';
 import { logKinds, type LogFormat } from '../../../replication/log/log-kinds.ts';
 import type { SqlTables, SqlText } from '../../../replication/sql/tables.ts';
@@ -8,7 +12,7 @@ import { TableCapture } from '../sql/table-capture.ts';
 import { TableTransaction } from '../sql/table-transaction.ts';
 import { UserConnection } from '../sql/user-connection.ts';
 
-/** A request of SQL, and all that another process needs to run it as the node would. */
+/** An SQL request, and all that another process needs to run it as the node would. */
 export interface SqlTrial {
   readonly file: string;
   readonly text: SqlText;
@@ -38,7 +42,7 @@ export function runTrial({ file, text, writes, format, node, values }: SqlTrial)
     drawSeed: () => values.seed,
   });
   if (!writes) return connection.read({ kind: 'query', ...text });
-  // The capture of the rows can take longer than the statement, so the trial includes it.
+  // Capturing the changed rows for the log can take longer than the statement, so the trial includes that work.
   const parts = { connection, format, capture: new TableCapture(sql, format.kind === 'trigger') };
   const runner =
     format.kind === 'wal' ? connection : new TableTransaction(parts, 0, logKinds[format.kind].hasRows);
