@@ -33,7 +33,7 @@ interface RespondingNode {
 interface ProbeRound {
   readonly members: readonly NodeId[];
   readonly answered: readonly RespondingNode[];
-  /** A node whose digests do not describe its data yet. */
+  /** A node that has yet to check its data against its digests, so that these cannot be compared yet. */
   readonly unaudited: NodeId | undefined;
   /** A write that is on its way, and that the digests do not show. */
   readonly undelivered?: NodeDifference | null;

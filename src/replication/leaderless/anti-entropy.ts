@@ -52,8 +52,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Responds to a peer's round, or with null if the peer has another layout (the list of the cluster's nodes). The peer will
-   * take over this node's partition clocks, which is safe only if both have stored the partition all the time.
+   * Responds to a peer's round, or with null if the peer has another layout (the list of the cluster's nodes). After
+   * its round, the peer adopts this node's version vector of each partition (`partition-clocks.ts`). That is safe only
+   * if both nodes have stored the partition throughout the round.
    */
   onRepair(from: NodeId, { id, layout, question }: MessageOf<'repair'>): void {
     const { core } = this.#parts;

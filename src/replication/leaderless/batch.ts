@@ -1,4 +1,4 @@
-/** The size of a message with many keys. A larger one would make the turns of its sender and its receiver long. */
+/** The size of a message with many keys. A larger one would block its sender and its receiver for too long. */
 export const batchCharacters = 128 * 1024;
 
 /** Takes items until their costs reach the budget, so at least one. It reads no item that it does not take. */

@@ -22,7 +22,7 @@ export interface Bundle {
   readonly versions: readonly PackedVersions[];
 }
 
-/** Most keys have one version with no optional field. Without the names of fields, its JSON takes half the time. */
+/** Most keys have one version with no optional field. Such a key travels as an array, which halves the JSON time. */
 type PackedVersions =
   | KeyVersions
   | readonly [clock: VersionVector, actor: number, counter: number, wall: number, value: string | null];

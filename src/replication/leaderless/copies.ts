@@ -1,7 +1,7 @@
 /**
- * Sends a new version of a key to all its natural replicas, and replies to the client when a write quorum has it on disk.
- * With the replicas n1, n2, n3 and w = 2, n1 stores the write, sends `store` to n2 and n3, and replies `ok` at the first
- * `stored`. After `write-timeout` without a quorum, the outcome is unknown, and nothing is rolled back.
+ * Sends a new version of a key to all replicas of that key, and replies to the client when a write quorum has it on
+ * disk. With the replicas n1, n2, n3 and w = 2, n1 stores the write, sends `store` to n2 and n3, and replies `ok` at
+ * the first `stored`. After `write-timeout` without a quorum, the outcome is unknown, and nothing is rolled back.
  *
  * In a sloppy quorum, a fallback node keeps the write as a hint for a replica that is suspected to be down, and counts in
  * that replica's place.
@@ -149,8 +149,8 @@ export class WriteCopies {
   }
 
   /**
-   * After a sloppy write, this node keeps a hint for each replica that has stayed silent or has no fallback node. Such a
-   * hint counts towards no quorum, or this node's disk could count twice.
+   * After a sloppy write, this node keeps a hint for each replica that has stayed silent or has no fallback node. Such
+   * a hint does not count towards the quorum, because this node's disk could then count twice.
    */
   #end(write: Write): void {
     const { core, hints } = this.#parts;

@@ -13,8 +13,8 @@ import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 
 /**
- * Operations are numbered from the time of the first one, multiplied by this. No node uses so many numbers in a millisecond,
- * so a replica that is created again in the same process repeats none.
+ * A replica's operation numbers start at the current time in ms, multiplied by this. No node uses so many numbers in a
+ * millisecond, so a replica that is created again in the same process never reuses a number.
  */
 const idsPerMs = 2 ** 20;
 
@@ -59,7 +59,9 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
     this.#process = `${disk}.${count}`;
   }
 
-  /** True if this process, with this disk, is the one of that incarnation. Its replica may have been created again. */
+  /**
+   * Whether the incarnation names this process and this disk, even if the process has since created its replica again.
+   */
   isSameProcess({ disk, boot }: ReplicaIncarnation): boolean {
     return disk === this.#disk && boot === this.#boot;
   }

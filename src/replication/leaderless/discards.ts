@@ -1,7 +1,8 @@
 /**
- * Counts the writes that lose a conflict under a rule that keeps no siblings. n1 has "Oslo", and n2 has the newer "Lima",
- * which was written without knowledge of "Oslo". Their join under `lww` has a clock that covers both, so only the node
- * that makes this join can tell that "Oslo" was not simply overwritten.
+ * Counts the writes that lose a conflict under a rule that keeps no siblings. n1 has "Oslo", and n2 has the newer
+ * "Lima", which was written without knowledge of "Oslo". Under `lww` (last write wins), their *join* (merge) keeps
+ * "Lima", with a version vector that covers both. Afterwards it looks like an ordinary overwrite, so only the node that
+ * makes the join can count the loss.
  */
 import { covers, formatDot, type Dot, type VersionVector } from '../causality/version-vector.ts';
 import type { LeaderlessSettings } from './settings.ts';

@@ -68,6 +68,7 @@ export function showLevel(level: string, count: number): string {
   return isRegional(level) ? level : String(count);
 }
 
+/** One entry for reads and writes together if they have the same quorum, and otherwise one for each. */
 function listOperations({
   w,
   r,

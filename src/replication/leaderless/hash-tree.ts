@@ -4,8 +4,9 @@
  * of key hashes. The store maintains the digests of partitions, and computes those of buckets from an index, only for
  * partitions that differ.
  *
- * Equal nodes need one exchange, and a few differing keys at most four. A partition of k keys has about √k buckets: to find
- * one differing key among 1,024, the nodes compare 32 buckets, and then the about 32 keys of one bucket.
+ * Equal nodes need one round trip, and nodes that differ in a few keys at most four. A partition of k keys has about √k
+ * buckets: to find one differing key among 1,024, the nodes compare 32 buckets, and then the about 32 keys of one
+ * bucket.
  */
 import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
@@ -22,7 +23,7 @@ const maxKeysWithoutBuckets = 16;
 const maxRowsPerTurn = 50_000;
 
 export interface PartitionSummary {
-  /** It covers the partition's clock too, so that replicas with equal keys still learn each other's clocks. */
+  /** Hashes the keys and the `clock`, so that replicas with equal keys still learn each other's clocks. */
   readonly hash: Hash48;
   readonly clock: PartitionClock;
 }
@@ -59,7 +60,9 @@ export function takeRanges<R extends HashRange>(
   );
 }
 
-/** Answers a peer that pulls. This node remembers nothing, so a question may come twice. */
+/**
+ * Answers a peer that compares its keys with this node's. This side is stateless, so a repeated question is harmless.
+ */
 export function answerRepair(core: LeaderlessCore, peer: NodeId, question: RepairQuestion): RepairAnswer {
   if (question.about === 'root') {
     const summaries = summarizePartitions(core, peer);

@@ -24,7 +24,7 @@ import type { PartitionSummary } from './stale-replicas.ts';
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
 
-/** The cache of parsed rows is just large enough for open operations, so rows seldom outlive a garbage collection. */
+/** The cache of parsed rows just fits the open operations, so that few rows survive a garbage collection. */
 const maxRecentCharacters = 64 * 1024;
 
 export class Keys {
@@ -82,7 +82,7 @@ export class Keys {
     return this.#rowCount - this.#size;
   }
 
-  /** The versions of a key, with the *floor* of its partition: the clock that stands for the collected tombstones. */
+  /** The versions of a key, with its partition's *floor*: a version vector that covers the collected tombstones. */
   get(key: string): KeyVersions {
     const stored = this.#recent.get(key) ?? this.#read(key);
     const { floor } = this.#core.clocks.get(partitionOf(key));
@@ -128,7 +128,9 @@ export class Keys {
     return 'changed';
   }
 
-  /** Removes the keys of a partition, and its clock, which would otherwise claim that this node still has them. */
+  /**
+   * Removes the keys of a partition, and its version vector, which would otherwise claim that this node still has them.
+   */
   drop(partition: number): void {
     this.#recent.clear();
     this.#change(partition, () => this.#core.store.versions.drop(partition));

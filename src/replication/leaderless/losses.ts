@@ -1,6 +1,7 @@
 /**
- * Remembers the writes that a leaderless cluster has lost, because its nodes agree again afterwards. With `versions=lww`,
- * n1 takes "Oslo" and n2 takes "Lima" during a cut. After a repair all nodes have "Lima", and only a counter tells of "Oslo".
+ * Remembers for `replab status` that a leaderless cluster has lost writes. The data cannot show it, because the nodes
+ * agree again afterwards. With `versions=lww`, n1 takes "Oslo" and n2 takes "Lima" during a cut. After a repair all
+ * nodes have "Lima", and only a counter tells of "Oslo".
  */
 import { someOf } from '../../lib/text.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
@@ -58,7 +59,7 @@ export class LeaderlessLosses {
     this.#stale = null;
   }
 
-  /** Finds the nodes that lack writes, once for each round: compared twice, all partitions would seem to be unchanged. */
+  /** Finds the nodes that lack writes. Cached for the round: compared twice, all partitions would seem unchanged. */
   findStale({ disks, w, replicasOf }: PlacedRound, nowMs: number): StaleNodes {
     if (this.#stale !== null) return this.#stale;
     const { stale, lostWith } = this.#replicas.compare(disks, replicasOf, nowMs);
@@ -77,6 +78,7 @@ export class LeaderlessLosses {
 
   /** Takes the counters that only the built-in nodes have. Call it before `findStale`. */
   noteCounters(nodes: readonly SeenNode<LeaderlessStatus>[], ring: Ring): void {
+    // This round has been counted already.
     if (this.#stale !== null) return;
     // Hints are gone if their disk was replaced, or if they have expired.
     const earlier = new Map(this.#hints);
@@ -132,8 +134,8 @@ export class LeaderlessLosses {
 }
 
 /**
- * True if there were hints for all replicas of some partition, as a write leaves them that has reached only fallback nodes
- * (`standIns`). The loss of other hints shows as a stale replica.
+ * True if there were hints for all replicas of some partition. A write may then have reached only fallback nodes
+ * (`standIns`), and be lost with their hints. The loss of any other hint shows as a stale replica.
  */
 function mayBeOnlyInHints(hints: readonly HintCounts[], ring: Ring): boolean {
   const awaited = new Set(hints.flatMap(({ held }) => Object.keys(held)));

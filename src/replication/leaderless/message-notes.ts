@@ -77,7 +77,7 @@ function takeNote(given: Message, from: NodeId): Note {
   }
 }
 
-/** A bundle of responses has no keys. They need only their ids, because the label of a bundle shows no values. */
+/** Responses in a bundle (which then has no `keys`) are noted by id alone, because a bundle's label shows no values. */
 function noteBundle(bundle: Bundle, from: NodeId): Note {
   const { ids, keys } = bundle;
   const notes =
@@ -121,7 +121,7 @@ function findGist(messageClass: MessageClass, words: string, what: string): Mess
   return words === readRepair ? { kind: words, what } : null;
 }
 
-/** The message has all versions of the key, but its reason is the last version that the sender has made. */
+/** A message carries all versions of its key. The note has only the write that caused it: the sender's last version. */
 function noteSendersWrite(key: string, { siblings }: KeyVersions, from: NodeId): readonly VersionNote[] {
   let last: Sibling | null = null;
   for (const version of siblings) {

@@ -25,14 +25,14 @@ export interface ReplicaIncarnation {
 
 export type LeaderlessMessage =
   /**
-   * Both times come from the sender's monotonic clock. `startedAt` is the start of its replica. An old heartbeat shows
-   * nothing, so `sentAt` orders them.
+   * Both times come from the sender's monotonic clock. `startedAt` is the start of its replica. By `sentAt`, the
+   * receiver ignores a heartbeat that a newer one has overtaken.
    */
   | { readonly class: 'heartbeat'; readonly sentAt: number; readonly startedAt: number }
   /**
-   * Asks a replica of the key to join these versions with its own. `for`: the incarnation of the receiver that a write is
-   * meant for. A node that starts later was down at the time of the write, so it must not get the write from a queue.
-   * Every incarnation accepts a repair, and the write of a node that has not heard the receiver yet (null).
+   * Asks a replica of the key to join these versions with its own. `for`: the incarnation of the receiver that a write
+   * is meant for. A node that starts later was down at the time of the write, so it must not get the write from a
+   * queue. Any incarnation accepts `read-repair`, and null, which means that the sender has not heard the receiver yet.
    */
   | {
       readonly class: 'store';
@@ -72,10 +72,9 @@ export type LeaderlessMessage =
   | { readonly class: 'fetch'; readonly id: OperationId; readonly key: string; readonly hints?: true }
   | { readonly class: 'fetched'; readonly id: OperationId; readonly versions: KeyVersions }
   /**
-   * Asks a replica of the key to carry out a write, because the sender has no such key, or a full disk. `number`
-   * ascends with each boot of the sender, so that a frame that comes twice is carried out once. `for` is the replica
-   * that the message is meant for: a replica that was created later cannot know which writes the earlier one carried
-   * out.
+   * Asks a replica of the key to carry out a write, because the sender does not store the key, or its disk is full.
+   * `number` ascends within one boot of the sender, so that the receiver can ignore a duplicate. Only the incarnation
+   * `for` accepts the message, because a later one cannot know which writes the earlier one carried out.
    */
   | {
       readonly class: 'forward';

@@ -15,7 +15,7 @@ export const leaderless: Mode<LeaderlessStatus> = {
   presets: [],
   accepted: {
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'versions', 'scan-versions', 'hints', 'put', 'del'],
-    // `local` waives a read level, which this mode does not have, so it changes nothing.
+    // `local` is accepted and ignored: it overrides the setting `read-level`, which this mode does not have.
     parts: ['client', 'seq', 'level', 'replicas', 'context', 'local'],
     without: {
       incr: noOrder,

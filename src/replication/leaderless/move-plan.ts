@@ -62,7 +62,9 @@ interface Copying {
   id: string | null;
 }
 
-/** Moves one node at a time. A new plan can go on from any layout: it only repeats some comparisons. */
+/**
+ * Adds or removes one node at a time. A new `MovePlan` can resume from any layout: it only repeats some comparisons.
+ */
 export class MovePlan {
   readonly #copying = new Map<NodeId, Copying>();
   readonly #rounds = new Map<string, RepairCounts>();
@@ -165,7 +167,8 @@ export class MovePlan {
       return { do: 'order', node: id, command: { kind: 'repair', id: copying.id, from, collect: false } };
     }
 
-    // The rest are down. If they are fewer than w, each acknowledged write is also on a replica that was copied.
+    // The remaining old replicas are down. If a partition has fewer than w of them, each of its acknowledged writes is
+    // also on a replica that was copied.
     const down = missing.find((replicas) => replicas.length >= settings.w);
     if (down === undefined) return null;
     return waitFor(
@@ -176,7 +179,7 @@ export class MovePlan {
   }
 }
 
-/** A node that is in one list only. A new node comes first, so that there are always enough. */
+/** A node that is in one list only. Joining comes before leaving, so that there are always enough nodes. */
 function findDifference(nodes: readonly NodeId[], wanted: readonly NodeId[]): NodeId | undefined {
   return wanted.find((node) => !nodes.includes(node)) ?? nodes.find((node) => !wanted.includes(node));
 }

@@ -49,7 +49,10 @@ export class PartitionClocks {
     return { applied, floor };
   }
 
-  /** Issues the dot of a new version. `above` returns a counter that the new one must exceed. */
+  /**
+   * Issues the dot of a new version. `asHome`: this node is a replica of the key; a new term begins when that changes.
+   * `above` returns a counter that the new one must exceed.
+   */
   nextDot(partition: number, asHome: boolean, above: (actor: Dot['actor']) => number): Dot {
     const stored = this.#read(partition);
     const disk = this.#disk;
@@ -66,7 +69,7 @@ export class PartitionClocks {
     return { actor, counter };
   }
 
-  /** Counts versions that arrive in order. After a gap, only anti-entropy moves the clock of their actor. */
+  /** Advances `applied` over versions that arrive in order. After a gap, only anti-entropy advances that counter. */
   noteApplied(partition: number, dots: readonly Dot[]): void {
     for (const { actor, counter } of dots) {
       const { applied } = this.#read(partition);
@@ -84,7 +87,7 @@ export class PartitionClocks {
     });
   }
 
-  /** A fallback node has its own versions only in its hints, so its term ends when one of these is removed. */
+  /** A fallback node keeps the versions that it makes only as hints, so its term ends when a hint is removed. */
   noteHintRemoved(partition: number): void {
     if (this.#read(partition).asHome === false) this.#change(partition, { asHome: null });
   }

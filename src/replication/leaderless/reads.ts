@@ -194,7 +194,8 @@ export class Reads {
     read.shown ??= this.#chooseShown(read);
     const stale = task.settings.readRepair === 'off' ? [] : this.#startRepair(read);
 
-    // The write quorum of a read is empty unless read repair is synchronous.
+    // With `read-repair=sync`, the reply waits until `writeQuorum` has stored what it shows. Otherwise that quorum is
+    // empty, and so met at once.
     const isStored =
       read.shown.clock.length === 0 ||
       isMet(task.writeQuorum, (replica) => read.holders.has(replica) || read.fallbacks.covers(replica));
@@ -205,8 +206,8 @@ export class Reads {
   }
 
   /**
-   * Whether a read quorum has responded. A fallback node has only recent writes, so it counts only if no replica of its
-   * group is still expected to respond.
+   * Whether a read quorum has responded. A fallback node has only recent writes, so it counts only if no replica in the
+   * same group of the quorum (all replicas, or those of one region) is still expected to respond.
    */
   #hasEnough(read: Read): boolean {
     const { responses, fallbacks } = read;
@@ -301,8 +302,8 @@ function formReadResult(
   responses: Responses,
 ): Pick<Extract<Outcome, { type: 'ok' }>, 'at' | 'result' | 'context'> {
   const { key, op } = task;
-  // A write replaces all that its context covers, so only a read that shows all values returns one. It is joined with
-  // the context that the client sent, so a client need keep only the newest one for each key.
+  // A write replaces all that its context covers, so only a read that shows all values returns a context. That includes
+  // the context which the client sent, so a client need keep only its newest one for each key.
   const showsAll = op.kind === 'get' || op.kind === 'versions';
   const context = core.formatContext(key, joinClocks(knownClock(shown), task.context ?? []));
   return {
@@ -329,6 +330,6 @@ function resultOf({ op, replicas }: Task, shown: KeyVersions, responses: Respons
   }
 }
 
-function versionsAt(responses: KeyVersions | undefined): readonly Version[] | null {
-  return responses?.siblings.map((version) => ({ at: positionOfDot(version), value: version.value })) ?? null;
+function versionsAt(response: KeyVersions | undefined): readonly Version[] | null {
+  return response?.siblings.map((version) => ({ at: positionOfDot(version), value: version.value })) ?? null;
 }

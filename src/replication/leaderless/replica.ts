@@ -254,7 +254,8 @@ function serveFetch({ core, keys, hints }: LeaderlessParts, from: NodeId, messag
 /** Stores the versions of a message as keys or as a hint. False if this node does not take them. */
 function takeVersions({ core, keys, hints }: LeaderlessParts, message: WithVersions): boolean {
   const { for: incarnation } = message;
-  // A write for an earlier process has waited in a queue. This node was down then, and must have missed the write.
+  // A write that is addressed to an earlier process of this node has waited in a queue. It is dropped, because a node
+  // that was down must miss the writes of that time.
   if (incarnation !== null && incarnation !== 'read-repair' && !core.isSameProcess(incarnation)) return false;
 
   if (message.class === 'handoff') return message.rows.every((row) => keys.join(...row) !== 'refused');

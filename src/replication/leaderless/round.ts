@@ -19,7 +19,7 @@ import { collectCovered, removedAtOnce } from './tombstones.ts';
 import { repeatMs } from './waiting.ts';
 import { collectsByClock } from './settings.ts';
 
-/** A node that has just started is still suspected, so even a suspected peer gets this time for an answer. */
+/** Even a peer that is suspected to be down gets this time to answer, because it may have just restarted. */
 const suspectedTimeoutMs = 2000;
 /** The answer about keys can have large values, which take long on a slow link. */
 const timeoutMs = { root: 20_000, ranges: 20_000, keys: 120_000 };
@@ -39,7 +39,7 @@ interface Question {
 interface Job {
   readonly peer: NodeId | null;
   readonly steps: RepairSteps;
-  /** The disk that gave the first answer. Its clocks say nothing about the keys of another one. */
+  /** The peer's disk at its first answer. If it changes, the pull fails: the clocks so far describe the old disk. */
   disk?: number;
 }
 
@@ -74,7 +74,7 @@ export class AntiEntropyRound {
     return { id: this.#id, running: this.isRunning, complete, failed: this.#failed, counts: this.#counts };
   }
 
-  /** Begins the round, goes on after a break, or repeats a question. */
+  /** Begins the round, resumes it after a pause, or repeats a question. */
   onTick(): void {
     const { core, detector } = this.#parts;
     const question = this.#question;
@@ -162,8 +162,8 @@ export class AntiEntropyRound {
   }
 
   /**
-   * Removes each tombstone that the `applied` clocks of all replicas cover. The clock of a peer is known only after a
-   * complete pull, so tombstones stay while a replica is down.
+   * Removes each tombstone that all replicas have received, as their version vectors (`applied`) show. The vector of a
+   * peer is known only after a complete pull, so tombstones stay while a replica is down.
    */
   *#collectTombstones(collect: boolean): RepairSteps {
     const { core, keys } = this.#parts;

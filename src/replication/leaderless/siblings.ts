@@ -90,7 +90,7 @@ export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule):
   return withFloor({ clock, siblings }, joinClocks(a.floor ?? [], b.floor ?? []));
 }
 
-/** The usual case of a join: `b` is the same as `a`, or follows from it. */
+/** The fast path of a join: `b` equals `a` or descends from it, so the join is just `b`. */
 function isOutdatedBy(a: KeyVersions, b: KeyVersions, rule: VersionRule): boolean {
   if (rule !== 'dotted' || a.floor !== undefined || !includesClock(b.clock, a.clock)) return false;
   return b.siblings.every((version) => hasVersion(a, version) || !covers(a.clock, version));

@@ -1,6 +1,7 @@
 /**
- * Finds the replicas that lack writes. Without a log no node has a position, and under writes the digests of whole nodes
- * differ nearly always. But each partition is at rest most of the time, and its digests have a past:
+ * Finds the replicas that lack writes. Without a log no node has a position, and under writes the digests of whole
+ * nodes differ nearly always. But each partition (a group of keys) is at rest most of the time, so its digests can be
+ * followed from one round of status probes to the next. Here A and B are digests of one partition:
  *
  *     round         1   2   3   4
  *     n1, n2        A   B   B   B
@@ -95,7 +96,8 @@ export class StaleReplicas {
     const lostWith = this.#dropFormerDisks(nodes);
     const stale = new Map<NodeId, number>();
     for (const replicas of this.#listReplicas(nodes, replicasOf)) {
-      // Within a round, the nodes are read at different times. Only the round before has certainly come earlier.
+      // Missing keys are counted against the previous round. Within this round, another node may have been probed
+      // later, and so have writes that did not yet exist when this one was probed.
       const earlier = replicas.map(({ copy }) => copy.contents);
       markStaleCopies(replicas, nowMs);
       for (const { node, copy, isBusy } of replicas) {
@@ -185,8 +187,8 @@ function markStaleCopies(replicas: readonly ReplicaInRound[], nowMs: number): vo
     else if (current.some((other) => hasSameData(copy, other))) markCurrent(copy);
   }
 
-  // The copies can be at rest and differ, while nothing shows which is newer, as after writes on both sides of a cut.
-  // Then all of them count as stale.
+  // If copies at rest differ, and nothing shows which is newer, all of them count as stale. That happens after writes
+  // on both sides of a network partition.
   const trusted = replicas
     .filter(({ copy, reported }) => reported !== null && copy.staleSinceMs === null)
     .map(({ copy }) => copy);
@@ -211,11 +213,13 @@ function updateCopies(
       continue;
     }
 
-    // A stale copy may only have been repaired, and one with fewer rows has only dropped its tombstones.
+    // A new digest counts as a new write unless the copy was stale (it may just have been repaired), or now has fewer
+    // rows (it has collected tombstones).
     if (copy.staleSinceMs === null && reported.rows >= copy.contents.rows) written.push(copy);
 
-    // A copy is current again if it has reached the digest of a current copy, or if it keeps up: it was not overdue, and
-    // the writes that were on their way in the last round have arrived, as far as the counts of keys show.
+    // A copy is current again if it has reached the digest of a current copy, or if it keeps up: it was not yet stale
+    // for longer than an ordinary lag, and the writes that were on their way in the last round have arrived, as far as
+    // the counts of keys show.
     const keepsUp = copy.missing === null && before.every((other) => countMissingKeys(reported, other) <= 0);
     if (keepsUp || currentDigests.includes(reported.digest)) copy.staleSinceMs = null;
     copy.hasMissedWrite = false;
@@ -245,8 +249,9 @@ function hasSameData(a: Copy, b: Copy): boolean {
 }
 
 /**
- * A lower bound of the keys that a copy lacks. It must have both fewer rows and fewer live keys: fewer rows alone can mean
- * that it has collected tombstones, and fewer live keys alone that the other has missed a deletion.
+ * A lower bound of the keys that a copy lacks. Keys count as missing only if the copy has both fewer rows and fewer
+ * live keys: fewer rows alone can mean that it has collected tombstones, and fewer live keys alone that the other has
+ * missed a deletion.
  */
 function countMissingKeys(contents: Contents, other: Contents): number {
   return Math.min(other.rows - contents.rows, other.live - contents.live);

@@ -119,8 +119,8 @@ export function placeTask({ ring, self }: LeaderlessCore, task: UnplacedTask): T
 
   const { readLevel, writeLevel, n } = settings;
   if (isWrite(op)) {
-    // The read before a write needs r replicas, or w if that is more. A level in the request replaces both numbers, so
-    // `one` works with a single replica, and `all` finds all values.
+    // The read before a write needs r replicas, or w if that is more. A level in the request replaces both r and w. So
+    // a write with `one` needs only one replica, and one with `all` reads the values of all.
     const writeAtReaders = quorum(writeLevel, readers);
     const readQuorum = quorum(readLevel, readers).concat(writeAtReaders);
     const writeQuorum =

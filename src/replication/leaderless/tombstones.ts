@@ -14,8 +14,9 @@ export const removedAtOnce = 2000;
 /**
  * Removes the tombstones that all of `clocks` cover, and returns their number. One of the clocks must be this node's own.
  *
- * A clock stops at a gap in an actor's writes. If no replica ever gets some write of a fallback node or of a lost disk, the
- * later tombstones of that actor stay for ever. That costs space, but loses nothing.
+ * A replica's clock stops at the first write of an actor (a writing disk) that it lacks. If that write never reaches a
+ * replica, as from a fallback node or a lost disk, the actor's later tombstones stay for ever. That costs space, but
+ * loses nothing.
  */
 export function collectCovered(
   { core, keys }: LeaderlessParts,

@@ -8,8 +8,8 @@ interface VersionRuleFacts {
   /** Why the rule can lose an acknowledged write, as a clause; null if it loses none. */
   readonly loses: string | null;
   /**
-   * False if a tombstone also wins against versions that its clock does not cover. One of these may still wait in a hint
-   * or on an old disk, so no clock can show that the tombstone has done its work.
+   * Whether version vectors can show that a tombstone is safe to remove. False if a tombstone also wins against
+   * versions that its vector does not cover, because such a version may still wait in a hint or on an old disk.
    */
   readonly isCollectable: boolean;
 }

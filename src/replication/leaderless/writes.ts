@@ -40,12 +40,12 @@ import {
 import { FallbackNodes } from './fallback-nodes.ts';
 import type { Task } from './task.ts';
 
-/** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
+/** A context cannot raise a partition's counter beyond this, or the partition's other keys could run out of numbers. */
 const maxSkip = 2 ** 40;
 /** Limits the `conflict` events: under `lww`, every write of a node whose clock is behind can cause one. */
 const conflictEventsPerSecond = 5;
 
-/** The replica asks `canMake` (if not, it forwards the write), reads the key if `needsRead`, and calls `begin`. */
+/** The caller forwards a write unless `canMake`. Otherwise it reads the key if `needsRead`, and then calls `begin`. */
 export class Writes {
   readonly #parts: LeaderlessParts;
   readonly #copies: WriteCopies;
@@ -76,8 +76,8 @@ export class Writes {
 
   /**
    * Whether the key must first be read from its replicas. A deletion must know what there is to remove. A blind put (no
-   * context and no client name, as from a Redis client) is to replace whatever they have. A named client without a context
-   * has read nothing, so its put replaces nothing.
+   * context and no client name, as from a Redis client) is to replace whatever the replicas have, except under `lww`,
+   * where its timestamp alone decides. A named client without a context has read nothing, so its put replaces nothing.
    */
   needsRead({ op, request, context, settings }: Task): boolean {
     if (op.kind === 'del') return true;
@@ -163,8 +163,9 @@ export class Writes {
       return core.answer(asker, { type: 'refused', code: 'too-many-siblings' });
     if (core.store.local.isFull()) return core.refuse(asker, `the disk of ${core.self} is full`);
 
-    // The new counter exceeds those in the context: one that was typed by hand can name versions that this node has yet
-    // to make, and must not cover this one. Under `single`, all nodes share one sequence of version numbers.
+    // The new counter exceeds this node's counter in the context. A context that was typed by hand can name versions
+    // that this node has yet to make, and it must not cover the new version. Under `single`, all nodes share one
+    // sequence of version numbers.
     const isReplica = task.replicas.includes(core.self);
     const known = joinClocks(knownClock(old), context);
     const { actor, counter } = core.clocks.nextDot(partitionOf(key), isReplica, (ownActor) =>
@@ -217,9 +218,9 @@ export class Writes {
   }
 
   /**
-   * The key after the write, for the client. The client's next write must not replace values that it has never seen. So the
-   * answer to a put shows all values, and the context of a deletion marks those that are left as hidden, which keeps the
-   * next write from replacing them. A session guarantee still asks for them.
+   * The key after the write, for the client. The client's next write must not replace values that it has never seen. So
+   * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden, which
+   * keeps the next write from replacing them. The session's later reads must still cover the hidden versions.
    */
   #showKey(task: Task, written: KeyVersions, isChange: boolean): Omit<MadeWrite['answer'], 'at'> {
     const { core } = this.#parts;
@@ -261,7 +262,7 @@ function inferContext(seen: KeyVersions | null, old: KeyVersions): VersionVector
 
 /** Timestamps this close count as tied, because clocks count whole milliseconds and differ a little. */
 const tieMs = 10;
-/** The step between two tied timestamps. It is shorter than any write, so a busy key stays within `tieMs` of the clock. */
+/** The step between tied timestamps. A write takes longer, so a busy key's timestamps stay within `tieMs` of now. */
 const tieStepMs = 1 / 1024;
 
 /**

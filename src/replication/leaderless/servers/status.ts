@@ -6,7 +6,7 @@ import type { PartitionSummary } from '../stale-replicas.ts';
 export interface QuorumStatus extends SharingStatus {
   /** False while the digests and the counts do not cover all of the server's data yet. */
   readonly isAudited: boolean;
-  /** A damage that no exchange of versions ends, as a clause after the node's name; null if there is none. */
+  /** A difference that replication cannot repair, as a clause after the node's name; null if there is none. */
   readonly divergence: string | null;
   /** The number of keys that have several values on this server. */
   readonly siblings: number;
