@@ -8,8 +8,8 @@ import { splitList } from './list-setting.ts';
 import type { MultiLeaderSettings } from './settings.ts';
 
 /**
- * Stands in place of a region while `replab home` moves a prefix to another one. No region takes the writes then. In the
- * setting, the id of that move follows it.
+ * The home of a prefix while `replab home` moves it to another region. No region takes its writes then. In the setting
+ * `homes`, this mark is followed by the id of the move.
  */
 export const movingHome = '-';
 

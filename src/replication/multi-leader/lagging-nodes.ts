@@ -1,6 +1,7 @@
 /**
- * Under writes, each of several leaders nearly always lacks a change of another one. That is news only if the change is
- * old. So a node counts as lagging if it lacks something that another node already had a second ago.
+ * Finds the lagging nodes of a multi-leader cluster, for `replab status`. Under load, each leader nearly always lacks
+ * some recent write of another one, which deserves no warning. So a node counts as lagging if it lacks something that
+ * another node already had a second ago.
  */
 import type { NodeId } from '../node-id.ts';
 import { formatDistance } from '../status/distance.ts';
@@ -38,7 +39,7 @@ export class LaggingNodes {
 
     const findings: ReportedFinding[] = [];
     for (const [node, { have, behind }] of Object.entries(replicas)) {
-      // A change that no node has any more is lost, and not late.
+      // A change that no node has any more is a loss, and does not count as lag.
       const isLagging = duePositions.some(
         ([origin, duePosition]) => (have[origin] ?? 0) < Math.min(duePosition, furthest[origin] ?? 0),
       );

@@ -27,7 +27,7 @@ import { positionOfDot } from '../causality/version-vector.ts';
 import { changesIn, type Change } from './data/change.ts';
 import { isForLeader } from './message.ts';
 
-/** `index` counts in the log of a region, and is 0 for a change between leaders. */
+/** `index` is that of the change's entry in the region's log, or 0 in a message between leaders. */
 type ChangeNote = readonly [
   actor: number,
   counter: number,

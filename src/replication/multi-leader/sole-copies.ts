@@ -1,8 +1,9 @@
 /**
  * Counts the changes that would be lost with a node, because no other running node has them (`ShardReport.soleCopies`).
  *
- * A node that dies must not take this knowledge with it. If n1 last answered with 259 changes, and the others have 200 of
- * them, then n1 had at least 59 that no running node has, and each running node lacks at least 59.
+ * The last answer of each node is remembered, so that the count also works after the node has died. If n1 last answered
+ * with 259 changes, and the others have 200 of them, then n1 had at least 59 that no running node has, and each running
+ * node lacks at least 59.
  */
 import type { NodeId } from '../node-id.ts';
 import { formatDistance } from '../status/distance.ts';

@@ -53,14 +53,14 @@ export function findRivals(before: StoredKey, after: StoredKey, change: Change):
     (other) => !covers(context, other) && !sameDot(other, version) && canConflict(other, version),
   );
 
-  // By the wall clock, a write can also lose against one that it has seen.
+  // Under `lww-wall`, a write from a slow clock can also lose against a write that it has seen.
   const { winner = version } = after;
   const isOverruled =
     version.type === undefined && ![version, ...rivals].some((other) => sameDot(other, winner));
   return isOverruled ? [...rivals, winner] : rivals;
 }
 
-/** The versions that conflict when two leaders merge their whole states. A deletion takes part only if it is a stored winner. */
+/** The versions that conflict when two leaders merge their whole states. A deletion counts only as a key's `winner`. */
 export function findMergeRivals(local: KeyAtReplica, remote: KeyAtReplica): readonly KeyVersion[] {
   const ours = listUnseenBy(remote, local.stored);
   const theirs = listUnseenBy(local, remote.stored);

@@ -23,7 +23,7 @@ interface ConflictPolicy {
   order?(a: KeyVersion, b: KeyVersion, rules: ConflictRules): number;
   /** The timestamp that the order compares, in milliseconds since 1970. */
   timeOf?(version: KeyVersion): number;
-  /** The order also decides against a write that has seen the other one. */
+  /** The order alone decides, so a write can lose even against an earlier write that it has seen. */
   readonly ignoresCauses?: true;
   /** In this order, each write comes after all its causes. */
   readonly followsCauses?: true;

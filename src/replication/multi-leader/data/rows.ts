@@ -32,7 +32,7 @@ export interface RegionTotals {
   readonly stamp: number;
   /** The sum of the hashes of all keys with their versions. */
   readonly digest: Hash48;
-  /** The same for the values that the conflict handler or Yjs has computed. */
+  /** The same for the values that the user's conflict handler or Yjs (which merges texts) has computed. */
   readonly answers: Hash48;
   readonly keys: number;
   /** The keys that show several values. */
@@ -41,9 +41,9 @@ export interface RegionTotals {
   readonly postponed: number;
   /** The conflicts that the leaders of the region have found. */
   readonly conflicts: number;
-  /** A leader of the region has merged a whole state, and so may have missed conflicts. */
+  /** A leader of the region has caught up by merging all keys of another leader, and so may have missed conflicts. */
   readonly hasMerged?: true;
-  /** The entry is a part of a large merge, so the keys are ahead of `have`. */
+  /** Such a merge is spread over several log entries and is not complete, so the keys are ahead of `have`. */
   readonly isMerging?: true;
 }
 

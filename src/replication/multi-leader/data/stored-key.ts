@@ -25,7 +25,7 @@ import type { HandlerAnswer } from './tools.ts';
 export interface StoredKey {
   /** The versions that no applied change has replaced, in the order of their stamps. */
   readonly versions: readonly KeyVersion[];
-  /** Only under `lww-wall` and `eager`, whose winner cannot be computed from the versions. It may be a deletion. */
+  /** The winning write, perhaps a deletion. Only under `lww-wall` and `eager`, where `versions` cannot yield it. */
   readonly winner?: KeyVersion | undefined;
   /** Only for keys that were counters. */
   readonly resets?: readonly CounterReset[] | undefined;
@@ -51,8 +51,8 @@ export function parseStoredKey(text: string | null): StoredKey {
 
 /** Whether a write of `part` with this context replaces a version. */
 function replaces(part: KeyPart, context: VersionVector, version: KeyVersion): boolean {
-  // Within a type, a write replaces only its own field. Writes other than increments also replace all other types, or
-  // these would show again when a collection is empty.
+  // Among the versions of its own type, a write replaces only those of its field. Unless it is an increment, it also
+  // replaces the versions of all other types, which would otherwise show again once a collection is empty.
   const isSamePart = part.type === version.type ? part.field === version.field : part.type !== 'counter';
   return isSamePart && covers(context, version);
 }
@@ -93,6 +93,7 @@ function findNextEarly({ early }: StoredKey, change: Change, have: VersionVector
   return keepEarly([...(early ?? []), { ...part, context }], have);
 }
 
+/** The key's stored `winner` after a change. */
 function findNextWinner({ winner }: StoredKey, change: Change, rules: ConflictRules): KeyVersion | undefined {
   const { ignoresCauses = false } = conflictPolicyOf(rules.policy);
   if (change.version.type === 'counter' || (!rules.isEager && !ignoresCauses)) return winner;

@@ -3,7 +3,8 @@
  * others, so each is compared with the union of all changes. Its `have` counts the changes that it has applied of each
  * origin: if n1 has {n1: 5, n2: 2} and n2 has {n1: 3, n2: 3}, then n1 is 1 change behind, and n2 is 2 behind.
  *
- * Lost writes, and changes that only one node has, are notes and not findings, so they affect neither the health nor `wait`.
+ * A *finding* is a problem that affects the cluster's health and `wait`, whereas a *note* only informs. Lost writes,
+ * and changes that only one node has, are notes.
  */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count } from '../../../lib/text.ts';
@@ -85,9 +86,9 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   /** All changes that any answer has shown. Counters have no gaps, so this also covers trimmed changes. */
   #seenChanges: VersionVector = [];
   /**
-   * The dots of the writes that have lost a conflict at any node. Their number is a lower bound: a merge of whole states
-   * records only the last versions, a postponed handler decides after the record was made, and a region can overwrite its
-   * records between two probes.
+   * The writes that have lost a conflict at any node, each as origin and counter. Their number is a lower bound: a
+   * merge of whole states records only the last versions, a postponed handler decides after the record was made, and a
+   * region can overwrite its records between two probes.
    */
   #losers = new Set<string>();
   readonly #comparisons = new Comparisons();

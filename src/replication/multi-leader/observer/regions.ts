@@ -81,7 +81,7 @@ export function isActiveRegion({ leader, offline }: Pick<RegionView, 'leader' | 
   return leader !== null && !offline;
 }
 
-/** The leaders that lack writes of this leader's region which its log no longer has. */
+/** The leaders that lack writes of this leader's region which this leader has already trimmed from its log. */
 export function findBeyondLog(
   { id, status }: RegionNode,
   { leaders, settings: { regions } }: RegionRound,
@@ -153,11 +153,11 @@ export function findBacklog({ answered, leaders, all, settings }: RegionRound): 
  * still return changes from before a failover.
  */
 export function countLostChanges({ answered, all }: RegionRound, seen: VersionVector): number | null {
-  // A failover cuts changes off the old leader's log (`cut`). They can come back if it is resending them, or if another
-  // node has some that it lacks.
+  // A failover cuts changes off the old leader's log (`cut`). They can come back if that node is resending them, or if
+  // another node has some of them, or of their causes, that its region still lacks.
   const mayReturn = answered.some(
     ({ status }) => status.salvaging > 0 || !includesClock(status.totals.have, meetClocks(all, status.cut)),
   );
-  // A node that is busy with a rewind may have undone changes that it does not offer yet.
+  // A node that is still rewinding its log may have cut changes that it does not report yet.
   return mayReturn || answered.some(({ status }) => status.rewinding) ? null : countLacking(all, seen);
 }

@@ -83,8 +83,9 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   }
 
   /**
-   * Whether `from` sends `to` the changes of an origin without being asked. It sends its own, and those of regions without
-   * an edge to `to`. In a ring a → b → c, b relays the changes of a; in all-to-all it does not.
+   * Whether the region `from` sends `to` the changes of an origin (the leader that made them) without being asked. It
+   * sends its own changes, and those of regions without an edge to `to`. In a ring a → b → c, b relays the changes of
+   * a; in all-to-all it does not.
    */
   relays({ from, to }: TopologyEdge, origin: ActorId): boolean {
     const source = this.settings.regions.regionOfActor(origin);

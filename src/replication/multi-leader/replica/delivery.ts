@@ -12,7 +12,7 @@ import type { Ledger } from './ledger.ts';
 export class Delivery {
   readonly #core: MultiLeaderCore;
   readonly #ledger: Ledger;
-  /** By origin and counter. One queue for each sender could deadlock, because a cause can come behind its effect. */
+  /** By origin and counter. A queue for each sender could deadlock, because a change's cause can be behind it. */
   readonly #held = new Map<ActorId, Map<number, Change>>();
 
   constructor(core: MultiLeaderCore, ledger: Ledger) {
@@ -29,7 +29,7 @@ export class Delivery {
     return this.#findNext(origin) !== undefined;
   }
 
-  /** Only changes of a current stream may be held, because its window limits their number. */
+  /** Applies a change, or holds it if `mayHold`: only a current stream has flow control that bounds held changes. */
   take(change: Change, mayHold: boolean): void {
     const { actor, counter } = change.version;
     if (covers(this.#ledger.have, change.version)) {

@@ -65,7 +65,8 @@ export class Detection {
     const isAsking = [...this.#open.values()].some(({ message }) =>
       message.keys.some((key) => keys.includes(key)),
     );
-    // A deletion leaves no version, so the ledger remembers its deletions apart.
+    // Does this leader have a write that the asker lacks? A deletion leaves no version, so deletions are looked up
+    // separately.
     const hasUnseen = keys.some(
       (key) =>
         ledger.deletions.findLast(key) > counterIn(have, ledger.actor) ||

@@ -17,7 +17,7 @@ import { Detours } from './detours.ts';
 import { Ledger } from './ledger.ts';
 import { PeerLeader } from './peer.ts';
 
-/** With `loop-guard=off`, a change would circle for ever. It is still applied only once. */
+/** With `loop-guard=off`, a change would circle for ever without this limit. Each leader still applies it only once. */
 const hopLimit = 100;
 
 export class LeaderExchange {
@@ -28,7 +28,7 @@ export class LeaderExchange {
   readonly #incarnation: string;
   readonly #peers = new Map<NodeId, PeerLeader>();
   readonly #detours: Detours;
-  /** The disk, the boot and the time of each node's newest `have`. */
+  /** For each node, the sender's disk, its count of starts (`boot`) and the time of its newest `have` message. */
   readonly #newestHaves = new Map<NodeId, Readonly<Record<'disk' | 'boot' | 'sentAt', number>>>();
   #committedIndex: number;
   #configuredAtMs: number;
@@ -69,7 +69,8 @@ export class LeaderExchange {
   }
 
   onHave({ from, disk, boot }: MessageInput, message: Have): void {
-    // A late message of an earlier incarnation must not replace the current one. The first number that differs decides.
+    // A late message of an earlier incarnation must not replace the current one. Messages are ordered by disk, then
+    // boot, then time.
     const { sentAt } = message;
     const newest = this.#newestHaves.get(from);
     if (newest !== undefined) {
@@ -150,7 +151,7 @@ export class LeaderExchange {
   }
 
   #forget(node: NodeId): void {
-    // The causes of its held changes may be lost with it.
+    // Held changes may wait for causes that are lost with this peer. So all are dropped, and requested again.
     if (this.#peers.delete(node)) this.#dropHeld();
   }
 

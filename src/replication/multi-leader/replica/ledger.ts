@@ -2,8 +2,9 @@
  * The only part of a leader that writes rows. It applies a change, whether local or from another leader, to its key, records
  * any conflict, and updates the totals of the region. A put of "cart" thus changes the rows `k/cart` and `t/`.
  *
- * The changes of one turn share a log entry, which the ledger buffers. Until `save`, only the ledger knows those rows. The
- * region's `have` is the version vector of all applied changes. This leader's changes count under its `actor`.
+ * The changes of one turn (one batch of inputs) share a log entry, which the ledger buffers. Until `save`, only the
+ * ledger knows those rows. The region's `have` is the version vector of all applied changes. This leader's changes
+ * count under its `actor`.
  */
 import { cutEventKey } from '../../events/conflict-event.ts';
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
@@ -40,11 +41,12 @@ import { OpenEntry } from './open-entry.ts';
 import type { HandlerAnswer } from '../data/tools.ts';
 
 /**
- * A larger merge becomes several entries, because each must fit into a message to a follower. So a follower can show a part
- * of a merge. If it is then promoted, and all other copies are lost, it keeps keys that `have` does not explain.
+ * A larger merge becomes several entries, because each must fit into a message to a follower. So a follower can show a
+ * part of a merge. If that follower is then promoted, and all other copies are lost, it keeps versions that its `have`
+ * does not cover.
  */
 const mergeEntryChars = 4 * 1024 * 1024;
-/** Changes share an entry up to this size. A sender and the trimming of the log cannot take a part of one. */
+/** Changes share an entry up to this size. It is small, because entries are sent and trimmed only as a whole. */
 const changesEntryChars = 64 * 1024;
 const keysPerTick = 256;
 
@@ -57,11 +59,11 @@ export class Ledger {
   #entry: OpenEntry;
   /** Where `finishKeys` goes on. */
   #lastVisitedKey: string | null = null;
-  /** A new process may have a corrected handler, so it asks once more where the handler has failed. */
+  /** The first pass of `finishKeys` retries keys whose conflict handler failed, as a restart may have fixed it. */
   #retriesFailures = true;
 
   constructor(core: MultiLeaderCore, epoch: Epoch) {
-    // Each promotion begins a new origin. An epoch has one log that only grows, so its counters are never used twice.
+    // Each promotion begins a new actor. An epoch has one log that only grows, so no counter is used twice.
     this.actor = actorOf(epoch.disk, epoch.number);
     this.#core = core;
     this.#epoch = epoch;
@@ -107,7 +109,7 @@ export class Ledger {
     else this.#entry = new OpenEntry(this.#core);
   }
 
-  /** Applies a deliverable change to its key, which is `before` so far, and returns the new key. */
+  /** Applies a deliverable change to its key, whose stored state is `before`, and returns the key's new state. */
   apply(change: Change, before: StoredKey, writes: readonly IdentifiedWrite[] = []): StoredKey {
     const { key, version, path } = change;
     this.#totals.have = withDot(this.have, version);

@@ -1,7 +1,7 @@
 /**
- * Buffers the next entry of a leader's log, so that the changes of one turn share it. After two puts of "cart", the entry
- * has both changes, but the row `k/cart` only once, with its last value. `get` sees the buffered rows; the store sees none
- * of them before `append`.
+ * Buffers the next entry of a leader's log, so that the changes of one turn (one batch of inputs) share it. After two
+ * puts of "cart", the entry has both changes, but the row `k/cart` only once, with its last value. `get` sees the
+ * buffered rows; the store sees none of them before `append`.
  */
 import type { IdentifiedWrite } from '../../log/entry.ts';
 import type { Epoch } from '../../log/position.ts';
@@ -66,8 +66,8 @@ export class OpenEntry {
     const unlogged: Assignment[] = [];
     for (const row of this.#rows.values()) {
       if (row.old === row.value) continue;
-      // The rows of keys are two thirds of an entry, and only followers and rewinds need them there. The only node of a
-      // region never gets a follower, and never rewinds.
+      // The rows of keys are two thirds of an entry, and the log needs them only for followers, and to undo entries
+      // after a failover (a rewind). The only node of a region never gets a follower, and never rewinds.
       if (isAlone && row.key.startsWith(rowNames.key)) unlogged.push(row);
       else rows.push(row);
     }

@@ -60,7 +60,7 @@ export class PeerLeader {
     };
   }
 
-  /** Asks for everything that this leader lacks. Messages of the old stream then cause no further questions. */
+  /** Asks for a new stream with all that this leader lacks. Gaps in the old stream then cause no further requests. */
   askAgain(): void {
     this.#stream = this.#core.drawId();
     this.#start = null;

@@ -118,7 +118,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     else if (message.class === 'prepare') this.#gate.detection.onPrepare(exchange, from, message);
     else if (message.class === 'prepared') {
       this.#gate.detection.onPrepared(from, message);
-      // One look at the waiting requests serves all answers of a turn.
+      // A timer defers the pass over the waiting requests, so that one pass serves a whole batch of answers.
       this.#core.timer('prepared', this.#core.now);
     } else exchange.onStream(from, message);
   }

@@ -42,7 +42,7 @@ export class Salvage {
     return { salvaging, stranded: this.#changes!.length - salvaging, cut };
   }
 
-  /** `exchange` is null unless this node leads. */
+  /** Sends the region's leader the next batch, or repeats one. `exchange` is null unless this node is that leader. */
   offer(exchange: LeaderExchange | null): void {
     const { now, inRegion } = this.#core;
     const deliverable = this.#listDeliverable();

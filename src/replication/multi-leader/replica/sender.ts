@@ -119,7 +119,10 @@ export class ChangeSender {
     return this.#cursor !== null;
   }
 
-  /** Sends the needed changes of the first entries. False if the first entry is a merge that has brought such changes. */
+  /**
+   * Sends one batch of the changes that the peer needs from `entries`. False if the first entry is in the way: it is
+   * the merge of another leader's state, which has brought needed changes.
+   */
   #sendBatch(entries: readonly Entry[]): boolean {
     const before = this.#cursor;
     const changes: Change[] = [];

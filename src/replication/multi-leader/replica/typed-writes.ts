@@ -53,8 +53,8 @@ export function planIncrement(
  * An edit replaces the versions of one element or field, and gives an empty key its type. It rewrites the whole row of the
  * key, so large collections are slow.
  *
- * A text is one part: each version is a whole document, and Yjs merges them. So a text that is edited during its deletion
- * stays whole.
+ * A text is one part: each version is a whole document, and Yjs merges them. So if an edit is concurrent with the key's
+ * deletion, the whole text survives.
  */
 export function planEdit(
   { settings, tools }: MultiLeaderCore,

@@ -94,7 +94,8 @@ export class LocalWrite {
     const usesClientContext = conflictPolicyOf(settings.policy).showsAll === true && saysWhatItRead;
     if (!usesClientContext) return { key, stored, context: leaderContext };
 
-    // The client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
+    // The client may come from a leader that is ahead. Its context is cut down to what this leader has, because a
+    // change may replace only versions that are among its causes.
     const context = meetClocks(given.seen, leaderContext);
     const unseen = stored.versions.filter((version) => !covers(context, version));
     // With `detection=sync`, no write may leave a sibling. And a counter's sum includes the earlier increments of its
@@ -192,7 +193,8 @@ export class LocalWrite {
       const isLast = target === present.at(-1);
       const after = this.#ledger.apply(change, target.stored, isLast ? this.#recordForRetries(result) : []);
 
-      // The hidden part of a context tells the client that values are left.
+      // If concurrent values survive the deletion, the reply has a context that marks them as `hidden`: the client has
+      // not read them, so its next write must not replace them.
       const context = formatContext(target.key, {
         clusterId,
         seen: target.context,

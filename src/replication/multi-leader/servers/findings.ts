@@ -21,7 +21,8 @@ export function listMeshFindings(round: MeshRound, data: ComparedData): readonly
   for (const { id, status } of answered) {
     const halted = status.sources.find(({ halt }) => halt !== null);
     if (halted === undefined) continue;
-    // One conflict halts several nodes, and all findings share one line, so only the first has the engine's error.
+    // One conflict halts several nodes, and all findings are printed on one line, so only the first quotes the engine's
+    // error.
     const problem = `halted at a transaction from ${halted.node}`;
     const text = found.length === 0 ? `${problem}: ${halted.halt}` : problem;
     const next = halted.needsSkip === false ? null : encodeAdvice('skip', [id]);

@@ -14,14 +14,16 @@ interface RememberedLosses {
   apart?: readonly NodeId[];
   /** The writes that were lost with wiped disks, in the engine's unit. */
   wiped: number;
-  /** The updates of missing rows. It is the largest count of one node, because several nodes may skip the same update. */
+  /** Updates skipped because their row was missing. The maximum over the nodes, as several may skip the same one. */
   skipped: number;
 }
 
 /** A *mesh* is a cluster of database servers that all take writes. */
 export class MeshLosses {
   readonly #unit: string;
-  /** The disk with which each node last answered, and how much of it no other node turned out to have. */
+  /**
+   * The disk with which each node last answered. `sole`: how much of its data the others lacked while it was silent.
+   */
   readonly #disks = new Map<NodeId, { readonly disk: DiskId; sole: number }>();
   readonly #lastStatuses = new Map<NodeId, MeshStatus>();
   /** The digest that all nodes last had in common. */
@@ -33,9 +35,10 @@ export class MeshLosses {
   }
 
   /**
-   * Two nodes took concurrent writes if each lacks a write of the other. Under load that is nearly always so for a moment,
-   * so it counts only if one of them is lagging or down. Positions in bytes also grow without writes, so there the data of
-   * both must have changed since all nodes were equal.
+   * Notes the nodes that may have overwritten each other's updates. Two nodes took concurrent writes if each lacks a
+   * write of the other. Under load that is nearly always so for a moment, so it counts only if one of them is lagging
+   * or down. An engine whose positions are bytes also advances them without writes, so there the digests of both nodes
+   * must also have changed since all nodes were last equal.
    */
   noteConcurrentWrites(nodes: readonly SeenNode<MeshStatus>[], lagging: readonly (NodeId | null)[]): void {
     for (const { id, replicas } of nodes) if (replicas !== null) this.#lastStatuses.set(id, replicas[0]!);
@@ -73,7 +76,7 @@ export class MeshLosses {
     for (const { id, disk, replicas } of nodes) {
       const last = this.#disks.get(id);
       if (replicas === null) {
-        // A second silent node might have a copy.
+        // The amount is certain only if all other nodes answer, because a second silent node might have a copy.
         if (last !== undefined && silent.length === 1) last.sole = soleCopies[id] ?? last.sole;
         continue;
       }

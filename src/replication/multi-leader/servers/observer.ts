@@ -55,7 +55,9 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
 export type MeshReport = Pick<MeshRound, 'regions' | 'origins' | 'unit'> &
   Partial<Pick<HeldRevisions, 'database' | 'unreplicated'>>;
 
-/** Two updates can also cross each other within the ordinary lag, which no probe shows. */
+/**
+ * Always shown for such engines: two updates can also cross within the ordinary replication lag, unseen by any probe.
+ */
 const uncountedOverwrites: HealthNote = {
   text: 'concurrent updates of a row overwrite each other, and replab does not count the lost ones',
   isRoutine: true,

@@ -11,7 +11,7 @@ import type { HeldRevisions, MeshStatus } from './status.ts';
 
 type KeyRevisions = readonly (readonly [key: string, revs: readonly string[]])[];
 
-/** How far one node has come in the writes of another one. */
+/** How far one node has come in the writes of another one. `applied` is the position that it has reached. */
 interface PairProgress {
   readonly applied: number;
   /** The revisions that the node lacked when the other one stood at `written`. */
@@ -83,7 +83,10 @@ export function countSoleKeys(status: MeshStatus, others: readonly MeshStatus[])
   return listLacking(others, listLeaves(status, others)).length;
 }
 
-/** The position moves when the awaited revisions have arrived. So it also moves while new writes never stop. */
+/**
+ * The progress of `holder`, which now lacks `revisions` of a node at position `written`. It advances whenever the
+ * revisions that were awaited earlier have arrived, so it also advances under a load that never lets it catch up.
+ */
 function advance(
   { applied, awaited }: PairProgress = { applied: 0, awaited: null },
   holder: MeshStatus,

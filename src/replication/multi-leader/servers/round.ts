@@ -66,7 +66,8 @@ export function readMeshRound(
     };
   });
 
-  // With `sendsOnlyOwn` or `keepsRevisions`, the position of an origin counts only while that origin responds.
+  // The position of a silent origin does not count with `sendsOnlyOwn`, where no other server can pass its writes on,
+  // nor with `keepsRevisions`, where positions come from a comparison with the origin.
   const needsOrigin = (rules.sendsOnlyOwn ?? rules.keepsRevisions) === true;
   const origins: Record<NodeId, number> = {};
   for (const origin of listOrigins(answered)) {
@@ -85,7 +86,7 @@ export function readPositions({ id, status }: MeshNode): Readonly<Record<NodeId,
   return { ...status.applied, [id]: status.written };
 }
 
-/** The distance from `have` to `origins`. Others may have been asked later, so a node never lacks its own writes. */
+/** The distance from `have` to `origins`, without the node's own writes: a node probed later may have more of them. */
 export function measureLack(
   node: NodeId,
   have: Readonly<Record<NodeId, number>>,

@@ -2,9 +2,9 @@ import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
 /**
- * The status of one server of a *mesh*: database servers that all take writes, and copy those of others. The status must not
- * change while nothing happens, because the digest is computed only then. `stopped` stays null when replication halts,
- * because the server still serves clients.
+ * The status of one server of a *mesh*: database servers that all take writes, and copy those of others. The status of
+ * an idle server must stay the same, because the digest is computed only while the status does not change. `stopped`
+ * stays null when replication halts, because the server still serves clients.
  */
 export interface MeshStatus extends ReplicaStatus {
   /** The position of its own writes, in the unit of the engine. It may also grow for other reasons. */
@@ -17,7 +17,7 @@ export interface MeshStatus extends ReplicaStatus {
   readonly conflicts: Readonly<Record<string, number>> | null;
   /** The updates of other nodes that it has skipped because their row was missing, if the engine counts them. */
   readonly skippedUpdates?: number;
-  /** Changes whenever the data change. With it, the digest stays valid while the rest of the status changes. */
+  /** Changes whenever the data change. If it is given, changes of other fields do not invalidate the digest. */
   readonly dataVersion?: string;
   /** A hash of all data; null if it is not known. The host of the server fills it in. */
   readonly digest: string | null;
