@@ -18,9 +18,9 @@ export interface AckFacts {
   readonly held: ReadonlyMap<NodeId, number>;
   /** The leader's own last committed index. No rule covers more. */
   readonly durable: number;
-  /** The first index of the leader's epoch. A majority covers nothing before it has this entry (Raft 5.4.2). */
+  /** The first index of the leader's epoch. `majority` covers nothing until a majority has this entry (Raft 5.4.2). */
   readonly epochFirst: number;
-  /** The index of the config entry in force. A named follower counts only once it has the entry that names it. */
+  /** The index of the entry with the settings in force. A follower that `sync` names counts only once it has that. */
   readonly configIndex: number;
 }
 

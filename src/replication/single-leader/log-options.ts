@@ -32,8 +32,8 @@ export const logOptions: readonly OptionSpec[] = [
     check(text) {
       const isValid = text.split(',').every((item) => {
         // An item is `SIZE` or `NODE=SIZE`. Without a node, any valid name will do for the check.
-        const [size, node = 'n1', ...rest] = item.split('=').toReversed();
-        return pageSizes.includes(size!) && isNodeId(node) && rest.length === 0;
+        const [size, node = 'n1', ...extraParts] = item.split('=').toReversed();
+        return pageSizes.includes(size!) && isNodeId(node) && extraParts.length === 0;
       });
       return isValid ? null : 'a power of two from 512 to 65536, for all nodes (8192) or for some (n3=8192)';
     },

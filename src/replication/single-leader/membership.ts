@@ -1,10 +1,12 @@
 import { compareNodes, diskName, nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
 
-/** The nodes of a cluster, as a config entry names them. */
+/** The nodes of a cluster, as a config entry (the log's record of settings and members) names them. */
 export interface Membership {
   readonly members: readonly NodeId[];
-  /** Members that have not caught up yet. They get the log, and count for no rule and no majority. */
+  /**
+   * Members that have not caught up yet. They get the log, but count neither for acknowledgements nor for a majority.
+   */
   readonly joining: readonly NodeId[];
   /**
    * The disks that count under quorum failover, at most one for each full member. A new disk has forgotten the votes

@@ -28,8 +28,8 @@ type PositionNote = readonly [epoch: number, disk: number, index: number];
 
 /**
  * A *mark* pairs a write with the acks that confirm it: an ack confirms the marks of its sequence up to its index. Two
- * epochs may have different entries at one index, so each epoch is a sequence. Its number is negative, to leave the others
- * to other modes.
+ * epochs may have different entries at one index, so each epoch is a sequence. The sequence's number is negative, so
+ * that it cannot collide with those that multi-leader mode uses for its leaders.
  */
 export function markInLog(epoch: number, index: number): WriteMark {
   return [-1 - epoch, index];
@@ -115,6 +115,7 @@ function noteKey(body: Entry['body']): [key?: string, value?: string | null] {
   return change === null ? [] : [change.key, change.new];
 }
 
+/** All writes of a message are marked with its `lastEpoch`, because the ack names only the last entry's epoch. */
 function listWrites(
   [number, disk, first, last, key, value]: Run,
   lastEpoch: number,

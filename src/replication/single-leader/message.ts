@@ -65,15 +65,15 @@ export interface Subscribe {
   readonly pageSize?: number;
 }
 
-/** Part of each answer that can take writes out of the subscriber's log. */
+/** Part of each reject that can make the subscriber discard writes. `rejoin` says what it does with them. */
 interface RejoinTerms {
-  /** The leader's setting. The subscriber's own log, and any earlier message, may have an older one. */
+  /** The leader's current setting. The subscriber's own log, and any earlier message, may have an older value. */
   readonly rejoin: FailoverSettings['rejoin'];
 }
 
 export type Reject = {
   readonly class: 'reject';
-  /** The highest epoch that the sender has promised. */
+  /** The highest epoch that the sender has accepted, as Raft's current term. */
   readonly epoch: Epoch;
   readonly stream: StreamId | null;
 } &
@@ -86,7 +86,7 @@ export type Reject = {
     | ({ readonly reason: 'needs-snapshot'; readonly offer: SnapshotOffer } & RejoinTerms)
     /** The subscriber cannot use the pages of this log, so it halts. */
     | { readonly reason: 'page-size'; readonly pageSize: number }
-    /** The logs have different chains at the same position. No rule can join them, so the follower stops. */
+    /** The logs have different chain hashes at the same position. Nothing can reconcile them, so the follower stops. */
     | { readonly reason: 'diverged'; readonly at: Position }
   );
 
@@ -140,6 +140,7 @@ export interface Polled {
   readonly class: 'polled';
   readonly round: number;
   readonly wouldVote: boolean;
+  /** Whether the sender could stand for election itself. */
   readonly mayStand: boolean;
   readonly leads: boolean;
   readonly last: Position;

@@ -15,7 +15,7 @@ export interface EpochFacts {
   first: number | null;
   /** The last index that any node reported as acknowledged. */
   acknowledged: number;
-  /** The settings rule out that a write after this index was acknowledged. Absent if they rule nothing out. */
+  /** No write after this index was acknowledged. Known only if the settings make failovers lossless. */
   atMost?: number;
   /** The indexes of entries with settings or members, which are not writes. */
   readonly configs: number[];

@@ -19,7 +19,7 @@ export class FailoverLog {
   view = noFailovers;
   /** The running process of each node, and when it started. */
   readonly #processes = new Map<NodeId, { readonly disk: string; readonly sinceMs: number }>();
-  /** How long each replica took to miss its leader the last time. The keys here and below are `NODE SHARD`. */
+  /** How long each replica last took to detect its leader's failure. The keys here and below are `NODE SHARD`. */
   readonly #detectionMs = new Map<string, number>();
   /** When each replica stepped down, unless it has led again since. */
   readonly #steppedDownMs = new Map<string, number>();
@@ -56,12 +56,13 @@ export class FailoverLog {
     const detectionMs = this.#detectionMs.get(`${to} ${shard}`) ?? null;
     const choiceMs = fields.ms;
 
-    // A process that started during the silence has replaced one that really died.
+    // The old leader was alive only if its process already ran when it fell silent. A later start means that it died.
     const silentSinceMs = tMs - choiceMs - (detectionMs ?? 0);
     const oldProcess = this.#processes.get(from);
     const wasAlive = oldProcess?.disk === diskName(disk) && oldProcess.sinceMs <= silentSinceMs;
 
-    // If the leader stepped down because other nodes were down, their return needed an election.
+    // If a node has started since the leader stepped down, that leader may have lacked a majority because the node was
+    // down. The election was then necessary, although the leader lived.
     const steppedDownMs = this.#steppedDownMs.get(`${from} ${shard}`) ?? Infinity;
     const hasNodeReturned = this.#processes.values().some(({ sinceMs }) => sinceMs > steppedDownMs);
     const isUnnecessary = wasAlive && !hasNodeReturned;

@@ -131,8 +131,8 @@ function field(
   shape: ValueShape,
   shown: { readonly title?: string; readonly cell?: CellOf } = {},
 ): ReplicaField {
-  const { cell, ...rest } = shown;
-  return { name, shape, ...rest, ...(cell && { cell: onReplica(cell) }) };
+  const { cell, ...heading } = shown;
+  return { name, shape, ...heading, ...(cell && { cell: onReplica(cell) }) };
 }
 
 /** Tables ask for a cell only if the replica answered. */

@@ -14,6 +14,10 @@ import type { LogReplicaReport } from './replica-view.ts';
 
 type ShownNode = LogReplicaReport & { readonly id: NodeId };
 
+/**
+ * The heirs, the smallest loss first. `hasOptInSync`: `sync` holds only for clients that ask for it, as with Redis's
+ * `WAIT`.
+ */
 export function forecastHeirs(
   { cluster, replicas, writers, compared, reaches }: ShownShard,
   hasOptInSync: boolean,
@@ -40,7 +44,10 @@ export function forecastHeirs(
   return heirs.toSorted((a, b) => a.loses - b.loses);
 }
 
-/** If k followers must have a write, a follower has every acknowledged one unless k others may be ahead of it. */
+/**
+ * Whether a follower is sure to have every acknowledged write. If k followers must have a write before it is
+ * acknowledged, that holds unless k other followers may be ahead of this one.
+ */
 function hasAcknowledged(
   node: ShownNode,
   leader: ShownNode,
@@ -48,7 +55,8 @@ function hasAcknowledged(
   cluster: ShownShard['cluster'],
 ): boolean {
   const lackOf = ({ lag }: ShownNode): number => lag.entries ?? lag.bytes ?? Infinity;
-  // An old lag may date from before the setting, unless the writes that still wait explain it.
+  // A long lag may date from before `sync` was set, so the missing writes may have been acknowledged. That is ruled out
+  // if the follower lacks no more writes than still wait at the leader.
   const isOldLag = (node.lag.receivedMs ?? Infinity) >= ordinaryLagMs && lackOf(node) > leader.pending;
   if (leader.degraded || leader.losesAtKill === true || isOldLag) return false;
 
@@ -64,6 +72,7 @@ function hasAcknowledged(
 function canLead({ role, stopped, keptOut, hasSubset, copy, behind, lag, errant }: ShownNode): boolean {
   if (role !== 'follower' || stopped !== null || keptOut) return false;
   if (hasSubset || copy?.phase === 'copying') return false;
-  // A log that is unrelated to that of the leader, or on an abandoned branch, loses against any other.
+  // A log that is unrelated to that of the leader, or on an abandoned branch, loses against any other. A MySQL follower
+  // that merely has `errant` transactions (ones that the leader lacks) can still lead.
   return behind !== null && (lag.forked !== true || errant !== undefined);
 }

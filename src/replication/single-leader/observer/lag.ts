@@ -81,8 +81,8 @@ export function lagOf(
 }
 
 /**
- * While no leader answers: the entries that a replica is known to lack, by the last answer of each disk, also of one that
- * is down. Null if no disk was ahead of it.
+ * A lower bound of a replica's lag, for use while no leader answers. It compares the replica with the last answer of
+ * each disk, including those of nodes that are down. Null if no disk was ahead of it.
  */
 export function findShortfall(
   replica: AnsweredNode,

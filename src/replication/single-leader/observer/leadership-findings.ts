@@ -29,7 +29,9 @@ interface SeenLeadership {
   readonly leader: AnsweredNode | null;
 }
 
-/** `compared` says which nodes have diverged. Such a node is advised for a promotion only if all have. */
+/**
+ * `compared` says which nodes have diverged. The advice is to promote such a node only if all candidates have diverged.
+ */
 export function judgeLeadership(
   cluster: SeenLeadership,
   compared: ComparedData['compared'],
@@ -65,7 +67,9 @@ function findBlockedLeader(
   return [{ ...badFinding(`${id} ${why}`, findLostMajority(cluster)?.next ?? null), brief }];
 }
 
-/** What a promotion of `successor` would lose. If the `others` that answer lack as much, it speaks of them all. */
+/**
+ * Warns of what a promotion of `successor` would lose. If all `others` lack as much, the text says "followers lack".
+ */
 export function shortfallFinding(
   successor: NodeId,
   { node, atLeast }: ShortfallView,
@@ -90,12 +94,15 @@ export function whyNotServing(leader: {
   readonly lease: boolean | null;
   readonly established: boolean | null;
 }): string | null {
-  // A new leader has no lease either, and that is no cause for alarm.
+  // This comes first, because a new leader has no lease yet either, which is no cause for alarm.
   if (leader.established === false) return 'waits for a majority to confirm its epoch and its members';
   return leader.lease === false ? 'has no lease and acknowledges no writes: no majority answers it' : null;
 }
 
-/** With `catch shoot`, a leader shuts down any other leader that it hears. These stopped nodes will do so when they restart. */
+/**
+ * With the *safety catch* `catch=shoot`, a leader shuts down any other leader that it hears. Returns the leaders that
+ * are down, and will do so when they restart.
+ */
 function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[] {
   const down = listDown(nodes);
   return silent.filter(
@@ -103,6 +110,7 @@ function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[
   );
 }
 
+/** The finding if several such leaders are down, so that starting them all would shut them down again. */
 function findShootout(cluster: SeenLeadership): ReportedFinding | null {
   const shooters = findShooters(cluster);
   if (shooters.length < 2) return null;
@@ -136,7 +144,7 @@ function describeVacancy(
 ): ReportedFinding {
   const { present, needed } = findElectorate(cluster.answered);
   const eligible = present.filter(({ status }) => {
-    // Without quorum failover, a node that `rejoin refuse` keeps out does not stand for election.
+    // Without quorum failover (`needed` is 0), a node that `rejoin refuse` keeps out does not stand for election.
     const isBarred = needed === 0 && status.keptOut;
     return status.settingsAt > 0 && status.stopped === null && !isBarred;
   });

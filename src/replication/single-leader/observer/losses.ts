@@ -2,9 +2,9 @@
  * Counts the writes that a cluster has lost, and how many of them were acknowledged. A write is lost if the furthest log of
  * an answering node went on without it. It may be discarded, still in another node's log, or on no disk any more.
  *
- * The count reads no entries, only ranges of indexes. Each disk reports *runs*: the writes that it has discarded, or still
- * has in its log. The ledger adds how far each epoch was acknowledged. Each epoch is cut into *pieces* wherever one of
- * these facts changes, and each piece is judged once.
+ * The count reads no entries, only ranges of indexes. Each disk reports *runs*: the writes that it has discarded, or
+ * still has in its log. The observer's *ledger* adds how far each epoch was acknowledged. Each epoch is cut into
+ * *pieces* wherever one of these facts changes, and each piece is judged once.
  *
  * Example: the leader n1 had 12 entries, had acknowledged 10, and is down. n2 took over with 8. Then 9 and 10 are lost and
  * `acknowledged`. 11 and 12 count as `perhaps`, because n1 may have acknowledged them after its last report.
@@ -53,6 +53,10 @@ export interface Disks {
   readonly ledgers: readonly EntryLedger[];
 }
 
+/**
+ * Counts the lost writes of all shards. `complete` says that the count is exact, and `unseen` names the disks that may
+ * hide more.
+ */
 export function lostOf(reports: readonly DiskReport[], { nodes, replaced, ledgers }: Disks): LostView {
   const answering = reports.filter(({ answers }) => answers);
   const silent = reports.filter(({ answers }) => !answers);
@@ -145,9 +149,10 @@ function logOf({ epochs, received }: SingleLeaderStatus): LogHistory {
 }
 
 /**
- * Whether a disk that does not answer may have had writes that no answering log has. A leader may have acknowledged
- * more since its last report, unless that needs more copies than the `unread` disks can have. A follower has nothing
- * that its leader lacks.
+ * Whether a disk that does not answer may have had writes that no answering log has. It has no acknowledged ones if its
+ * settings need more copies than there are `unread` disks, and an answering log has those settings. Otherwise a leader
+ * may have acknowledged more since its last report, whereas a follower counts only if no answering log has its last
+ * entry.
  */
 function mayHoldMore(status: SingleLeaderStatus, logs: readonly LogHistory[], unread: number): boolean {
   const { role, received, settingsAt: index } = status;
@@ -158,7 +163,10 @@ function mayHoldMore(status: SingleLeaderStatus, logs: readonly LogHistory[], un
   return role === 'leader' || !isHeld(received);
 }
 
-/** Whether the settings promise that a later leader has all acknowledged writes of the epoch in which a log ends. */
+/**
+ * Whether a silent disk cannot hide an acknowledged write: the settings guarantee that the present leader has all
+ * acknowledged writes of the epoch in which that disk's log ends.
+ */
 function isSuperseded(
   { received: { epoch } }: SingleLeaderStatus,
   leader: SingleLeaderStatus | undefined,
@@ -183,8 +191,8 @@ function listRuns(
   const needs = copiesNeededBy(status);
   const logged: Run[] = [];
   for (const [i, { epoch, firstIndex }] of epochs.entries()) {
-    // The first entry of an epoch is no write. The newest settings say nothing about earlier writes, and trimmed entries
-    // cannot be read, so a run ends at both points.
+    // The first entry of an epoch is no write. A run also ends at the entry with the newest settings, which say nothing
+    // about earlier writes, and at the log's base, because trimmed entries cannot be read.
     const lastIndex = lastIndexOfEpoch(epochs, i, received);
     for (const { from, to } of splitRange(firstIndex + 1, lastIndex, [settingsAt + 1, base.index + 1])) {
       const isReadable = answers && from > base.index;
@@ -231,9 +239,9 @@ export interface LossWitness {
 }
 
 /**
- * Whether a lost write of an epoch was acknowledged; null if it may have been. If no disk knows, it was not acknowledged if
- * fewer nodes had it than the settings ask for. The `unread` disks count as if they had it. The settings are those on the
- * leader's disk, because only that disk has all settings of its epoch.
+ * Whether a lost write of an epoch was acknowledged; null if it may have been. Where no disk knows the answer, copies
+ * decide: a write on fewer nodes than the settings ask for was not acknowledged. The `unread` disks count as if they
+ * had it. The settings are those on the leader's disk, because only that disk has all settings of its epoch.
  */
 export function judgeAcknowledged(
   epoch: Epoch,
@@ -244,7 +252,8 @@ export function judgeAcknowledged(
   if (known.includes(true)) return true;
   const needs = witnesses.find(({ disk }) => disk === epoch.disk)?.needs ?? 1;
   const holders = new Set([...witnesses.map(({ disk }) => disk), ...unread].map(nodeOfDisk));
-  // Another disk with the write may have led later, and acknowledged the write when its client repeated it.
+  // The leader's "not acknowledged" counts only if no other disk had the write. Such a disk may have led later, and
+  // acknowledged the write when its client repeated it.
   const isDenied = known.includes(false) && witnesses.every(({ disk }) => disk === epoch.disk);
   return isDenied || holders.size < needs ? false : null;
 }
@@ -280,7 +289,7 @@ function findLostPieces(runs: readonly Run[], ledger: EntryLedger, evidence: Evi
   );
 }
 
-/** The indexes of an epoch have no gaps. So a write counts even if every disk that had it has trimmed it. */
+/** The lost pieces of an epoch. Its indexes have no gaps, so a write counts even if every disk has trimmed it. */
 function divideEpoch(
   facts: EpochFacts,
   runs: readonly Run[],

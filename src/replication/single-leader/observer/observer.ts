@@ -69,7 +69,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   /** For each shard, where its newest leader's log ended in the last round. */
   #leaderEnds: readonly (number | null)[];
   #isMoving = false;
-  /** For each former disk, where the log of each shard ended once the disk was gone. */
+  /** For each replaced disk, where the leaders' logs ended after it was gone. The disk can have had nothing later. */
   readonly #goneAt = new Map<DiskId, readonly Position[]>();
   readonly #failovers = new FailoverLog();
 
@@ -206,8 +206,8 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   }
 
   /**
-   * A former disk counts as a possible copy of every later write, so each failover would leave the count of losses inexact. It is forgotten
-   * once all nodes have everything that it can have had.
+   * Forgets a replaced disk once all nodes have everything that it can have had. As long as it is remembered, it counts
+   * as a possible copy of every later write, so each failover would leave the count of losses inexact.
    */
   #retireDisks(nodes: readonly SeenNode<SingleLeaderStatus>[], shards: readonly SeenShard[]): void {
     if (shards.some(({ leader, answered }) => leader === null || answered.length < nodes.length)) return;
@@ -226,13 +226,13 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   #lost(nodes: readonly SeenNode<SingleLeaderStatus>[], without: DiskId | null = null) {
     const counted = [...this.#lastReports].filter(([disk]) => disk !== without);
     const heard = counted.map(([disk, { node, replicas }]): DiskReport => {
-      const now =
+      const current =
         nodes.find((candidate) => candidate.id === node && candidate.disk === disk)?.replicas ?? null;
       return {
         node,
         disk,
-        answers: now !== null,
-        replicas: (now ?? replicas) as readonly SingleLeaderStatus[],
+        answers: current !== null,
+        replicas: (current ?? replicas) as readonly SingleLeaderStatus[],
       };
     });
     return lostOf(heard, { nodes, replaced: this.#replaced, ledgers: this.#ledgers });
