@@ -21,20 +21,20 @@ export interface OptionSpec {
   fallbackFor?(members: readonly NodeId[]): string;
   /** True if `set NAME=VALUE` can change it on a running cluster. */
   readonly live: boolean;
-  /** It is not live, but no data depend on it. So `up` can change it for a cluster that `down --keep` has left. */
+  /** Not `live`, but no stored data depend on it, so `up` can change it for a cluster that `down --keep` has left. */
   readonly changesAtStart?: true;
   /**
-   * Nodes act on this live option without a client's request. So when `up` restarts a cluster with a new value, the nodes
-   * get it before they start. Any value must fit all other options.
+   * Nodes act on this live option by themselves, as on `anti-entropy`. So when `up` restarts a cluster with a new
+   * value, the nodes get it before they start. Any value must fit all other options.
    */
   readonly actsWithoutRequest?: true;
-  /** The values of a live option that only `up` can choose. A cluster that has one of them keeps it. */
+  /** Values of a live option that only `up` can choose: `set` can change the option neither to them nor from them. */
   readonly fixedValues?: readonly string[];
-  /** In a value that begins with this, the path of a file follows. Nodes get it as an absolute path. */
+  /** A prefix, such as `custom=`, after which a value has the path of a file. Nodes get that as an absolute path. */
   readonly pathAfter?: string;
   /**
-   * Null if `text` is valid; otherwise what was expected. It is a function, because a node loads no schema library, to save
-   * memory.
+   * Null if `text` is valid; otherwise what was expected. It is a function and not a schema, so that a node saves the
+   * memory of a schema library.
    */
   check(text: string, members: readonly NodeId[]): string | null;
 }
@@ -92,8 +92,9 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   /** The roles that a replica can have, each with its meaning. A selector such as `@leader` names them. */
   readonly roles: Readonly<Record<string, string>>;
   /**
-   * The roles in which replicas answer reads, with words for reports: 3 reads `at the leader`. Empty: all replicas are
-   * alike. The first role is that of the leader. The last one is also for replicas that have none of the others.
+   * The roles in which replicas answer reads, each with its phrase in reports, as in "3 reads at the leader". Empty:
+   * all replicas are alike. The first role is that of the leader. The last one is also for replicas that have none of
+   * the others.
    */
   readonly readRoles: Readonly<Record<string, string>>;
   readonly fields: ModeFields;
@@ -113,8 +114,8 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   stoppedStatus(last: S, reason: string): S;
   observe(cluster: ObservedCluster): Observer<S>;
   /**
-   * The replica with which the others are compared. A supervisor asks it first, because a replica that answers later
-   * may have more data by then. Null: there is none.
+   * The replica with which the others are compared. The supervisor probes it first: probed later, it could have newer
+   * writes, and the others would seem to lag. Null: there is none.
    */
   chooseReference(answered: readonly { readonly id: NodeId; readonly status: S }[]): NodeId | null;
 }
@@ -124,7 +125,7 @@ export interface RunnableMode<S extends ReplicaStatus = ReplicaStatus> extends M
   create(boot: Boot): Replica<S>;
 }
 
-/** The part of a mode that supervisors and commands need. A real engine has only this part, because it runs the rest. */
+/** The part of a mode that supervisors and commands need. A real engine has only this, as it replicates by itself. */
 export type ModeDescriptor<S extends ReplicaStatus = ReplicaStatus> = Omit<
   Mode<S>,
   'notes' | 'factsOf' | 'stoppedStatus'

@@ -5,9 +5,10 @@ import { joinWithAnd } from '../lib/text.ts';
 export type NodeId = string;
 
 /**
- * Identifies one incarnation of a node's storage. A wiped or restored node gets a new id, so that no epoch, origin or actor
- * is used twice: otherwise a wiped voter could vote twice. The supervisor issues it, node.db keeps it, and it is
- * unique in the cluster. The number contains the node and the incarnation, so that it can be printed without a table.
+ * Identifies one incarnation of a node's storage. A wiped or restored node has forgotten what it did, so it gets a new
+ * id. Otherwise it could vote twice, or reuse an epoch or the counter of a write. The supervisor issues the id, node.db
+ * keeps it, and it is unique in the cluster. The number contains the node and the incarnation, so that it can be
+ * printed without a table.
  */
 export type DiskId = number;
 

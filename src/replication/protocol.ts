@@ -1,3 +1,8 @@
+/**
+ * The interface between a replica and its *host*: a node's process, or the simulator. The host feeds the replica inputs
+ * in *turns*: it calls `step` for a batch of inputs, commits the store once, and only then carries out the effects. For
+ * example, the input `request` with a get yields the effect `reply`.
+ */
 import type { TraceEvent } from './events/event.ts';
 import type { Rng } from '../lib/rng.ts';
 import type { Entry } from './log/entry.ts';
@@ -44,7 +49,7 @@ export type Input = Timed &
 export interface MessageInput {
   readonly type: 'message';
   readonly from: NodeId;
-  /** The sender's disk and boot, from its hello. A message counts only for the disk that sent it. */
+  /** The sender's disk, and its count of starts, from its `hello`. A message counts only for the disk that sent it. */
   readonly disk: DiskId;
   readonly boot: number;
   readonly message: Message;
@@ -53,7 +58,7 @@ export interface MessageInput {
 /** A message of a mode: its class, and the fields that the mode defines for that class. */
 export interface Message {
   readonly class: MessageClass;
-  /** The long part of a message that goes to several nodes. Send all of them the same list: it is then encoded once. */
+  /** Log entries. Pass the same array to all nodes that get the same entries: it is then encoded only once. */
   readonly entries?: readonly Entry[];
 }
 
@@ -111,6 +116,7 @@ export interface ShutDownOrder {
   readonly why: string;
 }
 
+/** All that a replica gets from its host when it is created. */
 export interface Boot {
   /** Letters and digits that differ from cluster to cluster. The simulator has only one cluster, and leaves them out. */
   readonly clusterId?: string;

@@ -17,8 +17,9 @@ export interface KeyContext {
   /** The versions that the client has seen. Its next write replaces them. */
   readonly seen: VersionVector;
   /**
-   * The clock of the key after a deletion that left other values. The client has not seen these, so it must not replace
-   * them. But a read that lacks this clock may show the client a value that it has deleted.
+   * The key's version vector after the client's deletion, if concurrent values survived that deletion. It is kept apart
+   * from `seen`, because the client has not read those values and must not replace them. The client's later reads must
+   * still cover it, or they could show the deleted value again.
    */
   readonly hidden: VersionVector;
 }

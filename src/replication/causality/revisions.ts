@@ -2,8 +2,9 @@ import { compareText, count } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /**
- * A version of a key on a server that keeps a tree of versions for each key. A write adds a child to the revision that
- * its client names. The leaves are the versions that no write has replaced, and several leaves with values are siblings.
+ * A version of a key on a server that keeps a tree of versions for each key, as CouchDB does. A write adds a child to
+ * the revision that its client names. The leaves are the versions that no write has replaced, and several leaves with
+ * values are siblings.
  */
 export interface Revision {
   /** The depth in the tree and a hash, such as `2-7051cbe5`. */
@@ -26,7 +27,7 @@ export function sortRevisions(leaves: readonly Revision[]): readonly Revision[] 
   );
 }
 
-/** The leaves that a node has after it has received those of all these copies. */
+/** Merges the leaves that several nodes have of one key: a leaf stays unless it is an ancestor of another leaf. */
 export function joinRevisions(copies: readonly (readonly Revision[])[]): readonly Revision[] {
   const all = copies.flat();
   const replaced = new Set(all.flatMap(({ replaces }) => replaces));
@@ -52,7 +53,7 @@ export function identifyRevisions(leaves: readonly Revision[]): string {
   return JSON.stringify(leaves.map(({ id, value }) => [id, value]));
 }
 
-/** A note for `status`. `keys` is the highest count of a node, and other nodes may have further keys. */
+/** A note for `status`. `keys` is the highest count at any one node, and so a lower bound for the cluster. */
 export function describeSiblings(keys: number): string {
   return `at least ${count(keys, 'key')} ${keys === 1 ? 'has' : 'have'} siblings`;
 }

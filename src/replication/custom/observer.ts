@@ -99,7 +99,8 @@ export class CustomObserver implements Observer<CustomStatus> {
       next: encodeAdvice('logs', [node]),
     });
     return [
-      // The supervisor replaces each finding about a node that is down with the state of its process.
+      // `node` is null, or the supervisor would replace the finding with the state of the node's process, as it does
+      // for every finding about a node that is down.
       ...[...this.#ends].map(([id, reason]) => ({
         ...toFinding(id, `${id} has ended: ${reason}`, 'bad'),
         node: null,
@@ -129,7 +130,7 @@ function fingerprint(answered: readonly Answered[]): string {
 
 type Compared = Pick<ShardReport, 'contents' | 'difference' | 'differenceAt'>;
 
-/** Different values are a divergence only at the same place in a log. Elsewhere a message may be on its way. */
+/** Different values are a divergence only at the same place in a log. Otherwise a write may still be in flight. */
 function compareValues(
   answered: readonly Answered[],
   allAnswer: boolean,
@@ -211,7 +212,7 @@ function reportProgram(program: Answered, furthest: number | null): CustomReplic
     keys: digest === null ? null : keys,
     suspects,
     stopped,
-    // A request that waits for the program need not be a write, nor wait for other nodes.
+    // `pending` counts writes that wait for other nodes, and replab cannot tell which open requests are such.
     pending: 0,
     leader,
     epoch,

@@ -14,13 +14,15 @@ export interface Told {
 export interface CustomStatus extends ReplicaStatus, Told {
   /** A hash of the values that the program has printed; null if it has printed none. */
   readonly digest: number | null;
-  /** The node has acknowledged a write that it got after it had printed its values or its position. */
+  /** The printed values or position may be stale: the node has since received and acknowledged a write. */
   readonly isOutdated: boolean;
-  /** The number of messages that the node has sent to nodes and services, in all its processes. */
+  /**
+   * The number of messages that the node has sent to nodes and to services (stores such as lin-kv), across restarts.
+   */
   readonly sent: number;
   readonly sentToServices: number;
-  /** The time from sender to program of the last message of a node; 0 if none has come lately. */
+  /** How long the last message from a node took to reach this program; 0 if none has come lately. */
   readonly hopMs: number;
-  /** The latest mistake after which the program runs on, as a clause that begins with `it`. */
+  /** The program's latest violation of the protocol that did not end it, as a clause that begins with `it`. */
   readonly mistake: string | null;
 }

@@ -1,11 +1,12 @@
 /**
- * Every event, with its fields. Names and fields are released JSON, and recordings store them: add, and never rename. A
- * field is optional if some engine or some release leaves it out. Epochs and positions are text, such as `4@n2/120`, and
- * a list is one text with commas or blanks.
+ * Every event, with its fields. Names and fields are part of the public JSON output, and recordings store them: add,
+ * and never rename. A field is optional if some engine or some release leaves it out. Epochs and positions are text,
+ * such as `4@n2/120`, and a list is one text with commas or blanks. `field-types.ts` explains the notation of the
+ * types.
  */
 import type { FieldTypes } from './field-types.ts';
 
-/** The messages that the ended or replaced faults had held back, delayed or dropped. */
+/** In an event that ends or replaces faults: the messages that these had held back, delayed or dropped. */
 const held = { heldFrames: 'number?', heldBytes: 'number?' } as const;
 
 /** `text` is the fault as a command. `replaced` has the ids of the faults that it ends. */
@@ -74,7 +75,7 @@ export const clusterFields = {
     read: 'string?',
     seed: 'number?',
   },
-  /** More figures of the load follow. A load that was `lost` has none. */
+  /** The event also has the load's other statistics, unless the load was `lost`. */
   'load-stopped': { id: 'string', ops: 'number?', ok: 'number?', lost: 'boolean?' },
   'node-added': { nodes: 'string', region: 'string?' },
   'node-removed': { nodes: 'string', forced: 'boolean?' },
@@ -140,7 +141,7 @@ export const leadershipFields = {
 
 /** The log of a leader on its way to the followers. */
 export const logFields = {
-  /** The other fields are the settings. */
+  /** Besides `at`, the event has a field for each setting. */
   config: { at: 'string' },
   /** A built-in leader names its `follower` and a position. A Redis replica names its leader, and the kind of `resync`. */
   subscribed: { from: 'string|null', follower: 'string?', resync: 'full|partial?' },

@@ -39,7 +39,7 @@ export type SeenEvent<Name extends EventName = EventName> = TraceEvent<Name> & {
 
 type AllKeys<Fields> = Fields extends unknown ? keyof Fields : never;
 
-/** The fields that an emitter gives. The compiler would otherwise allow a misspelt one in a spread or a variable. */
+/** Forbids fields that the event lacks. TypeScript alone would let a misspelt one pass in a spread or a variable. */
 export type Exact<Name extends EventName, Fields> = Fields &
   Readonly<Record<Exclude<AllKeys<Fields>, keyof EventFields[Name]>, never>>;
 
@@ -62,8 +62,8 @@ export function isNamed<const Name extends EventName>(
 }
 
 /**
- * The fields of an event in a history, if it has this name. Users write histories too, and the checkers must heed an event
- * even if it lacks fields. So the values are not checked.
+ * The fields of an event in a history (the record of a run that the checkers read), if it has this name. Users write
+ * histories too, and the checkers must heed an event even if it lacks fields. So the values are not checked.
  */
 export function peekFields<Name extends EventName>(
   event: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> },

@@ -7,7 +7,7 @@ import { sameEpoch, type Epoch } from './position.ts';
  */
 export interface DiscardedEntry extends Entry {
   readonly acknowledged?: boolean;
-  /** Absent if `acknowledged` is true. The write was not acknowledged unless this many disks had it. The default is 1. */
+  /** The number of disks that an acknowledgement of the write needed; 1 by default. Absent if it was acknowledged. */
   readonly needs?: number;
   /** The entry was set aside, so that the user can write it back. */
   readonly kept?: true;

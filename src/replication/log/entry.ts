@@ -128,7 +128,7 @@ export function writersOf({ writes }: Entry): string | null {
 }
 
 /**
- * An entry as programs get it: if it has one identified write, the fields of that write also stand in the entry itself.
+ * An entry as other programs get it: if `writes` has exactly one item, its fields are also copied to the top level.
  * Logs and messages between nodes never have this form.
  */
 export function showEntry<E extends Entry>(entry: E): E & Partial<IdentifiedWrite> {
@@ -154,7 +154,7 @@ export function bodyText(body: EntryBody): string {
   return BodyText.get(body) ?? BodyText.set(body, JSON.stringify(body));
 }
 
-/** The size of an entry for windows, lag and logs: the characters of its JSON form. */
+/** The size of an entry for flow control, lag and log size: the characters of its JSON form. */
 export function entryBytes(entry: Entry): number {
   return EntrySize.get(entry) ?? EntrySize.set(entry, JSON.stringify(entry).length);
 }
@@ -188,7 +188,7 @@ export function sealTexts(
   { at, wall }: Pick<Entry, 'at' | 'wall'>,
   { body, writes }: Pick<Sealed, 'body' | 'writes'>,
 ): { readonly chain: Hash48; readonly bytes: number } {
-  // The time is part of the seed, since as text it would take longer to hash.
+  // `wall` goes into the hash's seed, which is faster than hashing it as text.
   const chain = hash48(body, hash48(`${formatPosition(at)}|${writes ?? ''}`, addHash(previous, wall)));
 
   // The size is the same number as `entryBytes`, without making the JSON text of the body and the writes again.

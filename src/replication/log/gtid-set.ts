@@ -13,10 +13,10 @@ export type GtidSet = ReadonlyMap<string, readonly Range[]>;
 /** The union of texts such as `UUID:1-5:7,UUID:tag:3`. It also reads `gtid_owned`, which adds `#THREAD` to each. */
 export function parseGtidSet(...texts: readonly unknown[]): GtidSet {
   const set = new Map<string, Range[]>();
-  for (const [, uuid, rest] of texts.join().matchAll(/([\da-f-]{36})((?::[\w#-]+)+)/g)) {
+  for (const [, uuid, suffix] of texts.join().matchAll(/([\da-f-]{36})((?::[\w#-]+)+)/g)) {
     let origin = uuid!;
     // Each part is a range, or a tag that applies to the ranges after it.
-    for (const part of rest!.slice(1).split(':')) {
+    for (const part of suffix!.slice(1).split(':')) {
       const [, first, last = first] = /^(\d+)(?:-(\d+))?/.exec(part) ?? [];
       if (first === undefined) origin = `${uuid}:${part}`;
       else set.set(origin, [...(set.get(origin) ?? []), [Number(first), Number(last)]]);

@@ -81,7 +81,7 @@ export function epochAt(epochs: readonly EpochStart[], index: number): Epoch {
 
 /**
  * Whether a log with this history, ending at `last`, has the entry at `position`. Comparing positions by order cannot
- * tell.
+ * tell: a log that ends at `5@n2/200` lacks `4@n1/120` if its epoch `5@n2` began at entry 111.
  */
 export function containsAt(
   epochs: readonly EpochStart[],
@@ -97,7 +97,7 @@ export function containsAt(
 
 /**
  * The highest (epoch, index) that two logs have in common (Kafka KIP-101). It lies in the newest epoch that both have:
- * logs of one cluster agree on an epoch up to the shorter end of it.
+ * two logs of one cluster have the same entries in an epoch, up to where the first of them leaves it or ends.
  */
 export function forkOf(
   mine: readonly EpochStart[],

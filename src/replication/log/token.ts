@@ -97,7 +97,7 @@ export function withSeen(seen: readonly Position[], position: Position): readonl
   return same.index >= position.index ? seen : seen.map((earlier) => (earlier === same ? position : earlier));
 }
 
-/** For positions that are all in the log that answered: the last one implies the others. */
+/** Keeps only the last position. All of them must be in one log, so that the last one implies the others. */
 export function furthest(seen: readonly Position[]): readonly Position[] {
   return seen.toSorted(comparePositions).slice(-1);
 }
@@ -126,7 +126,8 @@ function checkPosition({ epochs, last, applied }: TokenView, token: Position): T
   if (held === 'yes' && applied.index >= token.index) return yes;
   const forkedAt = forkBefore(epochs, last, token);
 
-  // A log with only lower epochs does not show that the entry is lost: what it has in that place may itself be cut later.
+  // A fork proves the loss only if this log has reached the token's epoch. A log with only lower epochs may yet be
+  // rewound, and then get the entry.
   const lost = held === 'forked' && compareEpochs(last.epoch, token.epoch) >= 0;
   return { held: lost ? 'lost' : 'not-yet', token, forkedAt };
 }

@@ -1,7 +1,7 @@
 /**
  * The kinds of messages that nodes send each other. Each has a number (the class byte of its frame, never used again
  * for another class), a lane, and a flag that says whether it carries data (`payload`). Hits of a fault are counted for
- * each class, because a fault that hit no payload frame shows nothing.
+ * each class, because a fault that has hit no message with data has not tested anything.
  */
 
 /** The connections between two nodes: for control messages, for the log, and for bulk copies such as snapshots. */

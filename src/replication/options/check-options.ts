@@ -55,7 +55,7 @@ export function completeOptions(
   const singles: ModeOptions[] = [];
   for (const { name, live, fallback, placeholder, check } of mode.options) {
     if (!live || Object.hasOwn(given, name)) continue;
-    // The last member stands for the values that name a node.
+    // Of the values that name a node, only the last member is tried.
     for (const value of [fallback, ...placeholder.split('|'), members.at(-1)!])
       if (check(value, members) === null) singles.push({ ...given, [name]: value });
   }

@@ -26,7 +26,7 @@ export const editForms = Object.entries(editVerbs)
 
 /** Reads words such as `insert 3 abc` or `add milk`. Null if they have none of the `editForms`. */
 export function parseEdit(words: readonly string[]): ValueEdit | null {
-  const [word = '', first, second, more] = words.map((one) => one.toWellFormed());
+  const [word = '', first, second, more] = words.map((text) => text.toWellFormed());
   const verb = word.toLowerCase();
   if (first === undefined || more !== undefined) return null;
   if (second === undefined)

@@ -1,3 +1,8 @@
+/**
+ * The requests of clients and their outcomes, the same for all modes and engines. An outcome is `ok`, `refused` (the
+ * operation certainly did not happen) or `unknown` (it may have). For example, a put that times out while it waits for
+ * followers is `unknown`, with the code `not-replicated`. The *host* is the process that runs a replica.
+ */
 import type { ValueEdit } from './edit.ts';
 import type { NodeId } from '../node-id.ts';
 import { zeroPosition, type Epoch, type Position } from '../log/position.ts';
@@ -23,7 +28,7 @@ export type ReadOp =
   /** Like `scan`, but returns the rows in the form in which the mode stores them, so that nodes can be compared. */
   | { readonly kind: 'scan-versions'; readonly after: string | null; readonly limit: number };
 
-/** Reads of keys that the state of a log can answer. */
+/** The reads that a node can answer from its key-value table alone. */
 export type StateReadOp = Exclude<
   ReadOp,
   SqlReadOp | { readonly kind: 'versions' | 'scan-versions' | 'hints' }
@@ -70,7 +75,7 @@ export interface Request {
    * follows them in the log.
    */
   readonly after?: readonly Position[];
-  /** How long a read waits until the log contains them; without it, the read does not wait. */
+  /** How long a read waits until the log contains the positions of `after`; without it, the read does not wait. */
   readonly waitMs?: number;
   /**
    * How many replicas must take part: a word such as `quorum`, or a number. Without it, the setting of the mode counts.
@@ -233,7 +238,7 @@ export type Outcome =
       readonly result: Result;
       /** The replicas that `copies` counts, in modes that choose them for each key. */
       readonly holders?: readonly NodeId[];
-      /** `copies` does not count them. */
+      /** The fallback nodes that took part. `copies` does not count them. */
       readonly standIns?: readonly StandIn[];
       /** Names the versions that the answer shows; see `Request.context`. */
       readonly context?: string;
@@ -245,8 +250,11 @@ export type Outcome =
       readonly detail?: string;
       /** For `unavailable`: the replicas that the node suspects, if that is the reason. */
       readonly suspects?: readonly NodeId[];
-      /** For `write-lost`. `forkedAt` is the last position of this log that the lost branch may contain as well.
-       * `perhaps`: the write itself may be earlier than `token`, as on a real engine, so the log may still have it. */
+      /**
+       * For `write-lost`. `token` is the position that the client has seen, and that this log lacks. `forkedAt` is the
+       * last position of this log that the lost branch may contain as well. `perhaps`: the write itself may be earlier
+       * than `token`, as on a real engine, so the log may still have it.
+       */
       readonly lost?: { readonly token: Position; readonly forkedAt: Position; readonly perhaps?: true };
     }
   | {
@@ -255,7 +263,7 @@ export type Outcome =
       readonly detail?: string;
       readonly at?: Position;
       readonly copies?: number;
-      /** The server has answered although too few replicas took part. `detail` has its words. */
+      /** The server has answered although too few replicas took part. `detail` has its message. */
       readonly isBelowQuorum?: true;
       /** The nodes that are known to have the write. */
       readonly holders?: readonly NodeId[];
