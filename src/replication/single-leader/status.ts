@@ -37,13 +37,15 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   /** The last position that is committed to this disk; never beyond `received`. */
   readonly durable: Position;
   readonly applied: Position;
-  /** The last position that meets the acknowledgement rule, as far as this replica knows. */
+  /** The last position that enough followers have for the setting `sync`, as far as this replica knows. */
   readonly committed: Position;
   /** For each epoch, the last position that its leader is known to have acknowledged. */
   readonly acknowledged: readonly Position[];
   /** Writes that were cut off this disk's log, because other leaders went on without them. */
   readonly discarded: readonly DiscardedRun[];
+  /** A hash of all entries up to `received`. */
   readonly chain: Hash48;
+  /** The log has the entries after this position. Earlier ones were trimmed, or came in a snapshot. */
   readonly base: Position;
   readonly epochs: readonly EpochStart[];
   readonly logBytes: number;
@@ -70,7 +72,7 @@ export interface SingleLeaderStatus extends ReplicaStatus {
    * started with.
    */
   readonly settingsAt: number;
-  /** True after `sync-degraded` and before `sync-restored`. */
+  /** True while a leader acknowledges writes without its lost synchronous followers (`on-sync-lost degrade`). */
   readonly degraded: boolean;
   /** True during a switchover: requests wait until it is certain which node leads. */
   readonly holding: boolean;

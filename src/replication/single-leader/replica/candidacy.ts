@@ -3,8 +3,7 @@
  *
  * - `naive`: it takes over after 400 ms, unless a leader or a follower with a longer log has replied. It needs no reply at
  *   all, so each side of a partition gets a leader, even during a switchover on the other side.
- * - `quorum`: the poll is Raft's pre-vote. If a majority would vote, it picks a *ballot* (its future epoch) and asks for
- *   votes.
+ * - `quorum`: the poll is Raft's pre-vote. If a majority would vote, it asks for votes for a *ballot*, its next epoch.
  *
  * Example under `quorum`: n1 led the epoch 1@n1, and has died. n2 polls, and n3 replies that it would vote. n2 asks for
  * votes for 2@n2, gets that of n3, and leads.

@@ -62,16 +62,16 @@ export class Core extends Outbox<SingleLeaderMessage> {
   wantedMembers: readonly NodeId[];
   /** When this replica last heard a leader, or was one. */
   leaderHeardAtMs = 0;
-  /** Until then it votes for no other node, because a lease may depend on it. */
+  /** Until then it votes in no automatic election, because the lease of the last leader may rely on that. */
   noVoteBeforeMs = 0;
   /** The entries that the running turn has received. `log.read` returns only those of earlier turns. */
   receivedInTurn: Entry[] = [];
   now = 0;
   /** The wall clock, for entries. No decision depends on it. */
   wall = 0;
-  /** The end of the log at the last commit. `log.last()` includes the running turn. */
+  /** The end of the log on disk, as of the last turn. `log.last()` includes the running turn. */
   durable: Position;
-  /** The highest position that is known to meet the leader's acknowledgement rule. */
+  /** The highest position that enough followers are known to have for the setting `sync` (Raft's commit index). */
   committed: Position;
   readonly acknowledged = new AcknowledgedWrites();
   readonly pastDigests = new PastDigests();
@@ -133,7 +133,7 @@ export class Core extends Outbox<SingleLeaderMessage> {
     return this.#config().membership;
   }
 
-  /** The members that are not joining. Majorities and the acknowledgement rule count these. */
+  /** The members without the new ones that still catch up. Majorities and the setting `sync` count only these. */
   get fullMembers(): readonly NodeId[] {
     return this.#config().fullMembers;
   }
@@ -181,16 +181,19 @@ export class Core extends Outbox<SingleLeaderMessage> {
   }
 
   /**
-   * An id for a stream or a snapshot. Its high part is the boot, and its low part the time in ms, so the ids of a disk
-   * ascend. A replica that is created again within a millisecond may repeat an id. That is harmless: it names the same
-   * stream of the same log.
+   * An id for a subscription to the log, or for a snapshot. Its high part is `boot`, the number of starts of this disk,
+   * and its low part the time in ms, so the ids of a disk ascend. After a failed turn the replica is created again, and
+   * may repeat an id of the same millisecond. That is harmless: the id names the same stream of the same log.
    */
   drawId(): number {
     this.#lastId = Math.max(this.boot * idsPerBoot + Math.floor(this.now), this.#lastId + 1);
     return this.#lastId;
   }
 
-  /** A lease of the leader may depend on the timeout in force now. So a lowered timeout applies only from the next heartbeat on. */
+  /**
+   * Called for each heartbeat, and at a start. `noVoteBeforeMs` is computed now, because the leader's lease may rely on
+   * the present `election-timeout`. So a lowered timeout applies only from the next heartbeat on.
+   */
   noteLeaderHeard(): void {
     this.leaderHeardAtMs = this.now;
     this.noVoteBeforeMs = this.now + this.settings.electionTimeoutMs;

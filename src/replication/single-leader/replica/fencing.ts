@@ -37,7 +37,7 @@ export class Fencing {
     );
   }
 
-  /** True if the message belongs to the epoch that the replica leads or follows, which the message may have changed. */
+  /** Whether the replica should handle the message. A message of a newer epoch first makes it follow that epoch. */
   admitMessage(input: MessageInput, message: EpochMessage): boolean {
     const { promised, voted } = this.#core.store.local.get();
     const { leader } = this.#roles;
@@ -46,7 +46,7 @@ export class Fencing {
     const isStaleNotice = message.class === 'reject' && message.reason === 'stale-epoch';
     if (!isOlder && !isNewer && !isStaleNotice) return true;
 
-    // Two leaders have two logs, and so two sets of settings. Fencing on either side ends the older leadership.
+    // Each leader has the settings of its own log. If either of two has fencing on, the older one steps down.
     const fences = this.#isOn || isStaleNotice || (message.class === 'heartbeat' && message.fences);
     if (leader !== null && !fences) {
       if (message.class === 'heartbeat') this.#meetRival(leader, input, message.epoch);
@@ -56,8 +56,8 @@ export class Fencing {
     // The sender has voted for a later epoch, and takes nothing more from this leader.
     const deposes = isStaleNotice && leader !== null && compareEpochs(message.voted, voted) > 0;
 
-    // A full disk cannot store the later epoch. The attempt would fail the turn, and the replica that is created then would
-    // lead again. So a leader only steps down.
+    // A full disk cannot store the later epoch. The failed write would make the replica start again from its disk, as
+    // the leader that it was. So a leader steps down without storing anything.
     if ((isNewer || deposes) && this.#core.store.local.isFull()) {
       if (leader !== null) this.#roles.resign(`${input.from} knows a later epoch`);
       return false;
@@ -76,8 +76,8 @@ export class Fencing {
   }
 
   /**
-   * False if the client has seen a later epoch than this replica. That epoch counts as a vote, so a leader steps down and
-   * never leads a lower one. It does not count as a promise, because an epoch that no node leads would then stop all reads.
+   * False if the client has seen a later epoch than this replica. The replica then votes for that epoch, so a leader
+   * steps down and never leads a lower one. It does not follow the epoch: if no node led it, that would stop all reads.
    */
   admitClient(epochSeen: Epoch | undefined): boolean {
     if (epochSeen === undefined || !this.#isOn || compareEpochs(epochSeen, this.#core.promised) <= 0)

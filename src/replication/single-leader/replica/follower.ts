@@ -1,16 +1,12 @@
 /**
- * A follower of single-leader replication, for one epoch (Raft's term). It copies the leader's log, applies the entries to
- * its state, acknowledges them, and serves reads. It does no I/O: the replica calls the `on…` methods in *turns*, each of
- * which is one transaction on the disk, and `core` collects the messages, replies and timers.
+ * A follower of single-leader replication, for one epoch (Raft's term). It copies the leader's log, applies the entries
+ * to its state, acknowledges them, and serves reads. It does no I/O: the replica calls the `on…` methods in *turns*,
+ * each of which is one transaction on the disk, and `core` collects the messages, replies and timers.
  *
- * Entries arrive on a *stream*, which the follower opens by a `subscribe` with a new id and the end of its log. Appends and
- * rejects with another id are ignored, so late ones do no harm. If the log ends at entry 5, the leader may answer:
- *
- *     append 6 and 7          store and apply them, and acknowledge 7 once it is durable
- *     append 8 and 9          a gap: store nothing, and open a new stream
- *     reject: fork after 3    4 and 5 are from a deposed leader: undo them (rewind), and open a new stream
- *     reject: needs-snapshot  copy a snapshot, and then open a new stream
- *     reject: diverged        the logs hold different entries at one position: *halt*, which is to take no more entries
+ * Entries arrive on a *stream*, which the follower opens by a `subscribe` with a new id and the end of its log. Appends
+ * and rejects with another id are ignored, so late ones do no harm. Example: the log ends at entry 5. If 6 and 7
+ * arrive, the follower stores and applies them, and acknowledges 7 once it is durable. If 8 and 9 arrive instead, there
+ * is a gap: it stores nothing, and opens a new stream.
  */
 import { unreachable } from '../../../lib/assert.ts';
 import type { Entry } from '../../log/entry.ts';
@@ -59,6 +55,7 @@ const resubscribeMs = 300;
 const gapMs = 100;
 
 export class Follower {
+  /** Why it has *halted*, so that it takes no more entries; null while it follows. */
   halt: Halt | null;
   /** Decides whether writes that the leader lacks may be discarded. */
   readonly rejoin: Rejoin;
@@ -106,8 +103,8 @@ export class Follower {
     if (this.#stream === null && this.halt === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
 
-    // Applying on a full disk would abort the turn, and the ack with it. `isFull` comes last, because the statistics of the
-    // fault count each `true` as a refused write.
+    // Applying on a full disk would abort the turn, and the ack with it. `isFull` is asked last, because an injected
+    // full disk counts each `true` as a refused write in its statistics.
     this.#updateCommitted(message.committed);
     const { store, committed } = this.#core;
     if (store.state.applied().index < committed.index && !store.local.isFull()) this.#apply();
@@ -167,7 +164,14 @@ export class Follower {
     if (samePosition(lastBefore, this.#core.store.log.last())) this.#ack(false);
   }
 
-  /** A reject counts only for the current stream, because a late one must not cut a log that has changed since. */
+  /**
+   * The leader refuses a subscription. That counts only for the current stream, because a late reject must not cut a
+   * log that has changed since.
+   *
+   *     fork            the entries after it are from a deposed leader: undo them (rewind), and open a new stream
+   *     needs-snapshot  copy a snapshot, and then open a new stream
+   *     diverged        the logs hold different entries at one position: halt
+   */
   onReject(message: Reject): void {
     if (message.stream === null || message.stream !== this.#stream || this.halt !== null) return;
     if ('rejoin' in message) this.rejoin.setting = message.rejoin;

@@ -2,15 +2,11 @@
  * The leader of single-leader replication, for one epoch (Raft's term). It appends writes to its log, streams the log to
  * the followers, and holds back each answer until the *rule* (the setting `sync`) *covers* the write: enough followers
  * have it. It does no I/O: the replica calls the `on…` methods, and `core` collects the messages, replies and timers.
- *
  * With `sync 1` and two followers:
  *
  *     onRequest    a put becomes entry 7, and its client waits
  *     onAppended   entry 7 is on the leader's disk, and goes to n2 and n3
  *     onAck        n2 has entry 7, so the rule covers index 7, and the client gets "ok"
- *
- * If no follower acknowledges within `sync-timeout`, `on-sync-lost` decides: `block` waits on, `degrade` answers without the
- * followers, and `handover` (only if `sync` names one node) chooses another. After `write-timeout`, the client gets "unknown".
  */
 import { epochAt, formatPosition, type Epoch, type Position } from '../../log/position.ts';
 import type { Entry } from '../../log/entry.ts';
@@ -254,7 +250,11 @@ export class Leader {
     return lacksOnlyLease ? null : this.#answers.oldestWriteMs;
   }
 
-  /** Applies `on-sync-lost` if a write has waited for `sync-timeout` without progress. */
+  /**
+   * Applies `on-sync-lost` if a write has waited for `sync-timeout` without progress: `degrade` answers without the
+   * followers, `handover` (only if `sync` names one node) chooses another, and `block` waits on. After `write-timeout`,
+   * the client gets "unknown".
+   */
   #checkSync(): void {
     const sinceMs = this.#waitingForRuleMs();
     if (sinceMs === null) return;

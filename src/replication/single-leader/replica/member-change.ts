@@ -45,9 +45,10 @@ function findRemoval(core: Core, node: NodeId): MemberChange | null {
 }
 
 /**
- * A disk is replaced in two steps, and a majority without the node must take the first one. Otherwise a leader that was
- * replaced long ago could form a majority with the empty disk. The size of a majority stays the same meanwhile. If too few
- * voting disks are left for it, also one of two, only a forced promotion helps.
+ * Gives a peer's disk its vote once it has caught up. If the disk replaces another one, the old disk first loses its
+ * vote, and a majority without this node must store that change. Otherwise a leader that was replaced long ago could
+ * form a majority with the empty disk. The size of a majority stays the same meanwhile. So if too few voting disks are
+ * left, as when one of two nodes loses its disk, only a forced promotion helps.
  */
 function findDiskChange(core: Core, peer: Peer): MemberChange | null {
   const { membership, settings } = core;

@@ -105,7 +105,10 @@ function promise({ core, roles, gate }: ReplicaParts, epoch: Epoch, at: Position
   return okAt(last);
 }
 
-/** `imposedVoters` comes with the first promotion of a cluster, and with a forced one. Only these need no votes. */
+/**
+ * Makes this replica the leader of `epoch`. Under quorum failover it must win an election, unless the command names the
+ * disks that vote from now on (`imposedVoters`). The first promotion of a cluster does, and so does a forced one.
+ */
 function promote(
   { core, roles, candidate }: ReplicaParts,
   id: RequestId,
@@ -141,9 +144,9 @@ function promote(
 }
 
 /**
- * A leader is always a full member. Other nodes that are joining still have to catch up. A forced promotion also drops the
- * nodes that were removed after this log ends: they could keep the leader from ever having a majority. A `sync` that names
- * such a node blocks writes until it is changed.
+ * The membership after a promotion. The new leader becomes a full member, even if it was still joining (catching up).
+ * A forced promotion also drops the members whose removal this log has missed, because they could keep the leader from
+ * ever having a majority. A `sync` that names such a node blocks writes until it is changed.
  */
 function membershipAfter(
   { membership, fullMembers, wantedMembers, self, disk }: Core,

@@ -1,6 +1,7 @@
-// A lagging follower is never at the leader's position, so the two must be compared at a past one. Each replica keeps,
-// for every power of two, the digest at its newest odd multiple. At entry 13 these are the digests at 13, 12, 10 and 8.
-// A follower at entry 11 has those at 11, 10, 8 and 4, so both have 10.
+// Keeps a few past digests (hashes of all data). A lagging follower is never at the leader's position, so the two must
+// be compared at a past one. For each power of two, a replica keeps the digest at the newest index that is an odd
+// multiple of it. At entry 13, the powers 1, 2, 4 and 8 give the digests at 13, 10, 12 and 8. A follower at entry 11
+// has those at 11, 10, 4 and 8, so both have 10.
 //
 // The positions depend only on the index, and not on how entries were batched. Two replicas that are d entries apart
 // share one within 2d entries of the slower replica, and a million entries need 20 digests.

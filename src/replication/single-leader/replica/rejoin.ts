@@ -24,7 +24,10 @@ export class Rejoin {
     this.#core = core;
   }
 
-  /** Whether the log may lose its entries after `fork`. Trimmed entries count as writes, because they may be. */
+  /**
+   * Whether the log may lose its entries after `fork`, the last position that it shares with the leader's. Entries that
+   * were trimmed from the log count as writes, because their kinds are no longer known.
+   */
   admit(fork: Position): boolean {
     const { log } = this.#core.store;
     const hasWrites = (): boolean =>
@@ -46,7 +49,8 @@ export class Rejoin {
         const acknowledged = this.#core.acknowledged.wasAcknowledged(entry);
         if (acknowledged === true) return { ...entry, ...kept, acknowledged };
 
-        // A write with fewer copies than `needs` was never acknowledged. That holds only for writes after these settings.
+        // A write with fewer copies than `needs` was never acknowledged. `needs` follows from the present settings, so
+        // it is recorded only for the writes after their config entry.
         const neededCopies = needs > 1 && entry.at.index > configIndex ? { needs } : {};
         return { ...entry, ...kept, ...(acknowledged === false && { acknowledged }), ...neededCopies };
       }),

@@ -97,7 +97,7 @@ export class SingleLeaderReplica implements Replica {
     });
   }
 
-  /** The epoch that it leads, or null. This and the next two are for a mode that appends entries of its own. */
+  /** The epoch that it leads, or null. This and the next two are for multi-leader mode, which wraps this class. */
   get ledEpoch(): Epoch | null {
     return this.#roles.leader?.epoch ?? null;
   }

@@ -12,9 +12,9 @@ import type { Core } from './core.ts';
 import type { Rejoin } from './rejoin.ts';
 
 /**
- * Only entries of the kind `rows` have old values. If an entry cannot be undone, the whole log stays, and the next
- * subscription names `undoFloor`, so that the leader offers a snapshot. The entries that were undone before are applied
- * again if this node leads, or if a leader accepts its log.
+ * Of all writes, only entries of the kind `rows` have old values. If an entry cannot be undone, the whole log stays.
+ * The next subscription then reports that entry's index (`undoFloor`), so that the leader offers a snapshot. The later
+ * entries, which are undone already, are applied again if this node leads, or if a leader accepts its log.
  */
 export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
   const { log, state } = core.store;

@@ -25,7 +25,7 @@ interface Copy {
   readonly writer: SnapshotWriter;
   /** The number of the chunk that it needs next. */
   next: number;
-  /** The leader counts a new round each time that it goes back. This is the newest round in which `next` was skipped. */
+  /** The leader begins a new round whenever it resends. This is the newest round in which a chunk overtook `next`. */
   gapInRound: number | null;
   keys: number;
 }
@@ -49,7 +49,7 @@ export class SnapshotReceiver {
     return this.#copy !== null;
   }
 
-  /** With a full disk the receiver stays silent, and the copy waits. A write would fail the transaction, and end the copy. */
+  /** Begins the offered copy. With a full disk it sends no ack, so the copy waits: a failed write would end it. */
   onOffer(offer: SnapshotOffer): void {
     const { store, promised, now } = this.#core;
     if (store.local.isFull() || offer.id < (this.#copy?.offer.id ?? 0)) return;

@@ -70,9 +70,9 @@ export class Subscriptions {
   }
 
   /**
-   * Every node may trim up to this index, and heartbeats tell it so. A majority has these entries, so has each member that
-   * answers, and no running copy needs them. A suspected member holds nothing back, or one dead node would fill the disks
-   * of all others.
+   * Every node may delete its log up to this index, and heartbeats tell it so. A majority has these entries, each
+   * member that answers has them, and no running snapshot needs them. Entries are not kept for a member that is
+   * suspected to have failed, or one dead node would fill the disks of all others.
    */
   get trimLimit(): number {
     const needed: number[] = [];
@@ -147,8 +147,9 @@ export class Subscriptions {
   }
 
   /**
-   * No failover can take back the entries up to this index: a majority has them under quorum failover, and otherwise every
-   * other member. A snapshot has the state at the end of the log and the later entries, so the receiver can list and undo them.
+   * The index up to which no failover can take entries back: under quorum failover a majority has them, and otherwise
+   * every other member. Besides the newest state, a snapshot carries the entries after this index, because a failover
+   * may make the receiver list and undo those.
    */
   #findSafeIndex(receiver: Peer): number {
     const { settings, committed, fullMembers } = this.#core;
