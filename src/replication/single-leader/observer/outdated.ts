@@ -22,7 +22,10 @@ const wakeCommands: Partial<Record<SeenNode['state'], string>> = {
   paused: 'resume',
 };
 
-/** `reference` is the node that the others are compared with. `others` include the last answers of silent nodes. */
+/**
+ * Returns one finding if a log in `others` ends in a later epoch than that of `reference`, the newest leader or else
+ * the furthest log that answers. `others` also has the last known log ends of the nodes that do not answer.
+ */
 export function findOutdated(
   reference: LogEnd & { readonly leads: boolean },
   others: readonly LogEnd[],
@@ -31,7 +34,7 @@ export function findOutdated(
   const [newest] = others.toSorted((a, b) => compareEpochs(b.epoch, a.epoch));
   if (newest === undefined || compareEpochs(newest.epoch, reference.epoch) <= 0) return [];
 
-  // The advice is one command, for all nodes of later epochs that it brings back.
+  // The advice is either `start` or `resume`. It names each node of a later epoch that this command would bring back.
   const laterIds = others
     .filter(({ epoch }) => compareEpochs(epoch, reference.epoch) > 0)
     .map(({ id }) => id);

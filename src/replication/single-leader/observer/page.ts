@@ -40,7 +40,7 @@ export function createLeaderPage(unit: string): ModePage {
   };
 }
 
-/** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
+/** A write is lost if the newest leader's log lacks it. A `discarded` event is no proof: that log may still have it. */
 function createLossFinder({ events }: RecordedIncarnation): LossFinder {
   const byShard = Map.groupBy(events, ({ fields }) => String(fields.shard ?? 0));
   const finders = new Map([...byShard].map(([shard, ofShard]) => [shard, createShardFinder(ofShard)]));
@@ -65,7 +65,10 @@ function createShardFinder(events: readonly SeenEvent[]): (position: Position) =
   };
 }
 
-/** The epochs in the log of the newest leader, up to its first entry. Null: an event of one of them is missing. */
+/**
+ * The epochs in the newest leader's log, and the `first` entry that this leader appended. Null if the `promoted` event
+ * of one of these epochs is missing.
+ */
 function traceNewestLog(
   events: readonly SeenEvent[],
 ): { readonly epochs: readonly EpochStart[]; readonly first: Position } | null {

@@ -53,8 +53,8 @@ export function createLeaderPicture(unit: string, hasOptInSync = false): ModePic
       const write = parsePosition(at);
       if (write === null) return false;
       const order = compareEpochs(write.epoch, applied);
-      // For a write of an earlier epoch, only a log of entries has the events that show whether it is lost. And offsets of
-      // other logs need not be comparable: Redis counts its bytes anew.
+      // A write of an earlier epoch can be judged only in a log that counts entries. Other logs have no events that
+      // show whether it is lost, and their offsets need not be comparable across epochs: Redis counts its bytes anew.
       if (order < 0 && unit !== 'entry') return null;
       return order <= 0 && write.index <= applied.index;
     },

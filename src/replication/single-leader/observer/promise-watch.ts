@@ -1,9 +1,9 @@
 /**
- * Tracks whether the settings of a shard *promise* (guarantee) that no failover loses an acknowledged write. While they do,
- * a write that a later leader lacks was never acknowledged, however many disks had it. That goes into the ledger as `atMost`.
+ * Tracks whether the settings of a shard *promise* (guarantee) that no failover loses an acknowledged write. While they
+ * do, a write that a later leader lacks was never acknowledged, however many disks had it.
  *
- * Example: with quorum failover and `sync majority`, n1 dies with 12 entries, and n2 is elected with 10. So 11 and 12 were
- * never acknowledged, and n1's epoch gets `atMost: 10`.
+ * Example: with quorum failover and `sync majority`, n1 dies with 12 entries, and n2 is elected with 10. So 11 and 12
+ * were never acknowledged. The *ledger*, the observer's record of each epoch, gets `atMost: 10` for the epoch of n1.
  *
  * The promise begins when all members have such settings. A forced promotion, weaker settings, other members or an older
  * disk end it until all members agree again. Without quorum failover, an empty disk does too.
@@ -36,7 +36,7 @@ export class PromiseWatch {
   #promised: Promised | null = null;
   /** All logs must reach this position before the promise can begin again. */
   #barrier = zeroPosition;
-  /** The answers of the next round may be older than the event that has ended the promise. */
+  /** After the loss of a disk, the next round of probes cannot begin a promise: its answers may predate the loss. */
   #skipsRound = false;
   #newestEpoch = zeroPosition.epoch;
 
@@ -57,8 +57,9 @@ export class PromiseWatch {
     }
   }
 
+  /** Takes the statuses of one round of probes: ends or begins the promise, and updates `atMost` in the ledger. */
   note(statuses: readonly SingleLeaderStatus[], ledger: EntryLedger): void {
-    // A status can show other settings or members too.
+    // Like an event, a status ends the promise if it shows weaker settings or another number of members.
     for (const { received, settings, membership } of statuses) {
       const promised = this.#promised;
       if (promised === null || comparePositions(received, promised.after) <= 0) continue;
@@ -103,7 +104,7 @@ export class PromiseWatch {
     return { after: leader.received, failover: leader.settings['failover'], members: members.length };
   }
 
-  /** For each past epoch under the promise, records that no write beyond the furthest log's part of it was acknowledged. */
+  /** Sets `atMost` of each past epoch under the promise: the last index of that epoch which the furthest log has. */
   #enterLimits({ epochs, received }: SingleLeaderStatus, ledger: EntryLedger): void {
     const after = this.#promised?.after;
     for (const facts of Object.values(ledger)) {

@@ -7,7 +7,10 @@ import { listJoinTroubles, type JoinView } from './join-view.ts';
 import type { Role, SingleLeaderStatus } from '../status.ts';
 import type { LagView, ShortfallView } from './view.ts';
 
-/** The facts about a replica that answered, as snapshots contain them. */
+/**
+ * The facts about a replica that answered a probe, as they appear in a snapshot of the cluster's status. Most fields
+ * are copied from `SingleLeaderStatus`, which explains them.
+ */
 export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly role: Role;
   readonly epoch: EpochView;
@@ -33,7 +36,7 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly degraded: boolean;
   /** The GTIDs of its transactions that the leader lacks. Only a server of MySQL or MariaDB that has some has this field. */
   readonly errant?: string;
-  /** Only a server has it: a setting lets it acknowledge a commit before that is in its log, as `synchronous_commit = off` does. */
+  /** Only for a database server: a kill can lose commits that it has acknowledged, as with `synchronous_commit=off`. */
   readonly losesAtKill?: true;
   /** Null while a leader answers, and if the replica is not known to lack anything. Older recordings lack this field. */
   readonly shortfall?: ShortfallView | null;

@@ -152,8 +152,8 @@ function leadsText(leader: AnsweredReplica | null): string {
 }
 
 /**
- * The text for followers that lack no entry. Under load, their contents can still differ, because the nodes answer at
- * different moments.
+ * The followers' part of the summary, which is shown when nothing is wrong. `isBehind`: their contents differ from the
+ * leader's. Under load that happens without any lag, because the nodes answer at different moments.
  */
 export function followersText(nodes: number, isBehind: boolean): string {
   if (nodes === 1) return 'alone';
@@ -244,9 +244,9 @@ function missingIn({ nodes, answered, leader }: SeenShard): string | null {
 }
 
 /**
- * Compares the contents of the replicas. Different contents at the same position and chain are `diverged`. A log that
- * went on without the leader's entries is `forked`, even if it has the same length: its node does not catch up, but has
- * to discard entries. Other differences in position are `behind`.
+ * Compares the contents of the replicas by their digests (hashes of all data). Different digests after the same entries
+ * are `diverged`. A log that went on without the leader's entries is `forked`, even if it has the same length: its node
+ * does not catch up, but has to discard entries. Other differences in position are `behind`.
  */
 function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
   const statuses = answered.map(({ status }) => status);
@@ -293,7 +293,7 @@ function haveOtherContents({ digest: a }: SingleLeaderStatus, { digest: b }: Sin
 function differenceIn(answered: readonly AnsweredReplica[]): NodeDifference {
   const [first, ...others] = answered;
   if (first === undefined) return noDifference;
-  // Before this check, the digest only says what the data should be.
+  // Until a node has checked its store against its digest, the digest only says what the data should be.
   const unaudited = answered.find(({ isAudited }) => !isAudited);
   if (unaudited !== undefined) return differAt(unaudited.id, 'has yet to check its data');
   const at = formatPosition(first.status.digest.at);
@@ -307,8 +307,8 @@ function differenceIn(answered: readonly AnsweredReplica[]): NodeDifference {
 }
 
 /**
- * Whether the digests of two replicas belong to the same history. The chain belongs to the end of the log, so it is
- * compared only if both digests do, too.
+ * Whether two replicas made their digests after the same entries. `chain` is a hash of the whole log, so it is compared
+ * only if both digests are from the end of the log.
  */
 function atSamePosition(a: SingleLeaderStatus, b: SingleLeaderStatus): boolean {
   if (!samePosition(a.digest.at, b.digest.at)) return false;

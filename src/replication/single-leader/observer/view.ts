@@ -2,9 +2,10 @@ import type { NodeId } from '../../node-id.ts';
 import type { EpochView } from '../../log/position-view.ts';
 
 /**
- * Writes since the first `up` or a `reset` that the cluster lacks. Each position counts once. A count is null instead of 0
- * while there are unseen disks, because these may have had more. `acknowledged` is also null instead of 0 while
- * `perhaps` counts writes.
+ * The writes that the cluster has lost since its first `up` or its last `reset`. Each log position counts once.
+ *
+ * A count of 0 is given only if it is certain, and is null otherwise. Both counts are uncertain while `unseen` names a
+ * disk, and `acknowledged` also while `perhaps` is above 0.
  */
 export interface LostView {
   /** Lost writes whose clients were told `ok`. */
@@ -47,7 +48,7 @@ export interface FailoversView {
   readonly list: readonly FailoverView[];
 }
 
-/** A phase is null if the new leader has not reported its end. */
+/** One automatic failover, with the duration of each phase. A duration is null until the new leader has reported it. */
 export interface FailoverView {
   readonly shard: number;
   readonly from: NodeId;

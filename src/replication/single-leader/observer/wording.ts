@@ -13,7 +13,7 @@ import { singleLeaderOptions } from '../settings.ts';
 import type { AnyFields } from '../../events/field-types.ts';
 import type { FailoversView } from './view.ts';
 
-// Built-in nodes and database servers share these findings. The supervisor puts the node's name before those of a node.
+// Built-in nodes and database servers share these notes. The supervisor puts the node's name before a note about one.
 export const forkedLog: HealthNote = { text: 'has entries that the leader lacks', topic: 'writes-at-risk' };
 export const degradedSync: HealthNote = { text: 'acknowledges without its followers' };
 

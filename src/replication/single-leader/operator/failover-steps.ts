@@ -57,7 +57,8 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   const withoutData = refuseNewcomers(given, seen.answered);
   if (withoutData !== null) return withoutData;
 
-  // Choose the next leader. `old` is left out: it still leads, or will be killed. One that has stepped down is an heir too.
+  // Choose the next leader among the heirs. `old` is no heir, because it still leads or will be killed. A former leader
+  // that has stepped down and stays alive is one.
   const toKill = given.killsOld === true && lastLeader !== given.node ? lastLeader : null;
   const old = leader?.id ?? toKill;
   const heirs = findHeirs(given, seen.answered, old);
@@ -68,8 +69,8 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, toKill);
   if (refusal !== null) return refusal;
 
-  // The old leader hands over, and is not killed, if no other node has the data, or if the node needs its vote: it would
-  // not vote for a shorter log.
+  // In two cases the old leader hands over, and is not killed: if no other node has the data, and if the chosen node
+  // needs its vote. The old leader votes only for a node that has its whole log.
   const withoutOld = seen.answered.filter(({ id }) => id !== old);
   const needsOldVote = refuseMinority(plan, seen.answered, old) !== null;
   if (needsOldVote || refuseNewcomers(plan, withoutOld) !== null) return yield* promotionSteps(plan);
@@ -111,7 +112,7 @@ function chooseConnected(
   return successorOf(longest.filter((_, i) => reached[i] === Math.max(...reached)));
 }
 
-/** Null once the node has the entries that the heirs had at the first poll. */
+/** Waits up to `keepUpMs` until the node has all entries that the heirs had at the first poll. Null: it has them. */
 function* refuseLaggard(
   node: NodeId,
   first: NodeAnswers,

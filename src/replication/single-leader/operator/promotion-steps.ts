@@ -32,13 +32,14 @@ import type { Outcome } from '../../requests/request.ts';
 const near = { entries: 1024, bytes: 1024 * 1024 };
 /** A node that has caught up no further for this long will not get the rest. */
 const stalledMs = 3000;
-/** The longest time for which the leader holds writes back; clients wait longer. The node gets half of it to receive the rest. */
+/** The leader holds writes back at most this long, less than clients wait. The node gets half of it to catch up. */
 const holdMs = 2000;
 /** Once the next leader has the writes that the old one took, they get this long to meet their acknowledgement rule. */
 const settleMs = 500;
 /** The pause between two polls, while the leader holds writes back and while it does not. */
 const pauseMs = { held: 2, catchingUp: 50 };
 const maxTries = 5;
+/** The tries for the first promotion of a new cluster, whose nodes may still be starting. */
 const maxFirstTries = 40;
 
 export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
@@ -106,8 +107,8 @@ export function refuseMinority(
 }
 
 /**
- * Several tries share one epoch, because no node has led under it yet. A new one is needed if a node has promised a
- * higher one.
+ * Returns a plan whose `draw` gives all tries the same epoch, which is safe because no node has led under it yet. It
+ * draws a new epoch only if a node has voted for a higher one, or if another node than `plan.node` is to lead.
  */
 function shareEpoch(plan: PromotionPlan): PromotionPlan {
   let drawn: Epoch | null = null;
@@ -123,10 +124,11 @@ function shareEpoch(plan: PromotionPlan): PromotionPlan {
 }
 
 /**
- * For a promotion while no leader answers. A silent leader may still acknowledge entries that a follower received after
- * that follower answered. So the other followers first promise to take nothing more from that leader. After that, it is
- * certain which log goes furthest. `mayRepeat` is false in the last try: a node that cannot promise, for example
- * because its disk is full, cannot take entries either.
+ * Promotes the node while no leader answers. A silent leader may be alive, and get more writes acknowledged after the
+ * poll. So the other followers first promise to take nothing more from it. Only then is it certain which log is ahead.
+ *
+ * In the last try (`mayRepeat` is false), it goes on even if a promise is missing: a node that cannot store a promise,
+ * for example because its disk is full, cannot store entries either.
  */
 function* takeOver(
   plan: PromotionPlan,
@@ -263,7 +265,10 @@ function* awaitRest(
   }
 }
 
-/** With `imposedVoters` there is no election: the disks of these nodes become the voters. */
+/**
+ * Tells the node to lead `epoch`. `from` is the leader that has handed over, if any. With `imposedVoters` there is no
+ * election: the disks of these nodes become the voters.
+ */
 export function* beginLeadership(
   plan: PromotionPlan,
   epoch: Epoch,

@@ -67,7 +67,10 @@ export function findObstacle(node: NodeId, shard: LedShard): Obstacle | null {
   return { code: 'too-few-left', detail, awaited: absent[0]! };
 }
 
-/** A leader that was replaced without noticing cannot judge a removal: an absent node may have the newer writes. */
+/**
+ * Refuses a removal if the leader was replaced without noticing, and `node` may have the writes of its successor.
+ * `newest` is the highest epoch that the shard is known to have reached.
+ */
 export function findNewerData(
   node: NodeId,
   { leader, answered }: LedShard,
@@ -87,9 +90,11 @@ export function chooseHeir(shard: LedShard): NodeId {
 }
 
 /**
- * Null once the node's disk may be deleted. The disk may hold one of the copies that `sync` has promised, so the other
- * nodes must first meet the rule for all entries up to the removal. If too few of them work, the removal of a node that
- * is down does not wait for that: otherwise two dead nodes could never be removed under `sync=all`.
+ * Says what a removal still waits for; null once the node's disk may be deleted. The disk may hold one of the copies
+ * that `sync` has promised, so the other nodes must first have enough copies of all entries up to the removal.
+ *
+ * If the node is down and too few others work, that wait is skipped. Otherwise two dead nodes could never be removed
+ * under `sync=all`.
  */
 export function findUnconfirmed(node: NodeId, shard: LedShard): Shortfall | null {
   const { id: leader, status } = shard.leader;

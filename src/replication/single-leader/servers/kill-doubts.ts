@@ -8,7 +8,7 @@
 import type { NodeId } from '../../node-id.ts';
 import type { SeenEvent } from '../../events/event.ts';
 
-/** What outlasts the supervisor. */
+/** The part of `KillDoubts` that is saved for the next supervisor of the cluster. */
 export interface DumpedKillDoubts {
   readonly doubtful: readonly NodeId[];
   readonly withDoubtfulCopy: readonly NodeId[];
@@ -27,7 +27,7 @@ export class KillDoubts {
     this.#withDoubtfulCopy = new Set(dumped?.withDoubtfulCopy);
   }
 
-  /** If the supervisor dies, the servers at risk die with it. */
+  /** The servers at risk are saved as doubtful, because they die with the supervisor if that is killed. */
   dump(): DumpedKillDoubts {
     return {
       doubtful: [...this.#doubtful.union(this.#atRisk)],

@@ -36,7 +36,7 @@ export function findPosition(lineage: Lineage, { branch, offset }: LogPoint): Po
 }
 
 export function findPoint(lineage: Lineage, { epoch, index }: Position): LogPoint | null {
-  // A position may be from the time before the leader of its epoch was known.
+  // A position from before the leader of its epoch was known names no disk, so only the epoch's number can match.
   const known =
     lineage.find((view) => sameEpoch(view.epoch, epoch)) ??
     lineage.find((view) => epoch.disk === noDisk && view.epoch.number === epoch.number);
@@ -92,7 +92,7 @@ export function judgeContainment(
   if (common >= point.offset) return 'yes';
   if (areTermsOfOneLog(end, point)) return 'not-yet';
 
-  // The log is only behind if all of it lies on the way to the point.
+  // The log is merely behind (`not-yet`) if all of it is a prefix of the log that leads to the point.
   const canFollow = listEnds(lineage, point).some(({ branch }) => branch === end.branch);
   return common === end.offset && canFollow ? 'not-yet' : 'forked';
 }

@@ -75,7 +75,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   /** The nodes that took a write as a follower, and have since been rebuilt without it. */
   #discarders = new Set<NodeId>();
   readonly #failovers = new FailoverLog();
-  /** An offset can repeat with other data, and data can change without a new offset. So no past digest counts. */
+  /** Compares digests only within a round: an offset can recur with other data, and data can change at one offset. */
   readonly #comparisons = new Comparisons(0);
 
   readonly memory = {
@@ -124,7 +124,8 @@ export class ServerObserver implements Observer<ServerStatus> {
     const isElectionUnsafe = this.#hasLostMajority(answers) || this.#hasRestoredVoter(answers);
     if (isElectionUnsafe || leadsAfterLossyKill.includes(true) || leadsFromOtherDisk) this.#noteRewrite();
 
-    // The source of a follower may be another follower, so only the leader's own answer gives an epoch its name.
+    // An epoch is named after its leader. A follower may copy from another follower, so only a leader's own answer can
+    // supply that name. A branch that only followers show gets an epoch without one.
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
     for (const { status } of answered)
       if (status.hearsSource && !this.#knows(status.branch)) this.#learnBranch(status, noDisk);
@@ -252,7 +253,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     };
   }
 
-  /** What a branch that forks at `parent` lacks: the rest of the parent's log, and all that the parent lacked. */
+  /** How much log a branch that forks at `parent` has lost: the parent's log after the fork, and what that had lost. */
   #measureDropped(parent: LogPoint | null): number {
     if (parent === null || this.#engine.electsSafely) return 0;
     const end = this.#samples.findLast((sample) => sample.end.branch === parent.branch)?.end ?? parent;
@@ -277,7 +278,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     return { acknowledged: total, perhaps: total, complete, unseen, ...lists };
   }
 
-  /** A disk that has never caught up wins a safe election only if a majority has lost its data. */
+  /** Under consensus: true if a disk that never caught up leads. It can have won only if a majority lost its data. */
   #hasLostMajority(answers: readonly ProbeAnswer<ServerStatus>[]): boolean {
     if (!this.#engine.electsSafely) return false;
     for (const { disk, replicas } of answers)
@@ -289,7 +290,10 @@ export class ServerObserver implements Observer<ServerStatus> {
     return answers.some(({ disk, replicas }) => replicas[0]!.leads && !this.#caughtUp.has(disk));
   }
 
-  /** A restored node has forgotten entries that it confirmed, so it may vote for a candidate that lacks them too. */
+  /**
+   * Under consensus: true if a new branch has begun, and a node that was restored from a saved disk may have voted for
+   * its leader. Such a node has forgotten entries that it confirmed, so it may elect a candidate that lacks them too.
+   */
   #hasRestoredVoter(answers: readonly ProbeAnswer<ServerStatus>[]): boolean {
     const voters = answers.filter(({ id }) => this.#restored.has(id));
     // A starting node votes before it answers probes, so the silence of the last leader is reason enough.
@@ -309,7 +313,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     return this.#lineage.some((view) => view.branch === branch);
   }
 
-  /** Also learns the ancestors, whose leaders may have come and gone between two probes. */
+  /** Adds a server's branch to the lineage, and its ancestors, whose leaders may have come and gone between probes. */
   #learnBranch({ branch, ancestors, epochNumber }: ServerStatus, disk: DiskId): void {
     if (branch === null) return;
     const isFirstPoll = this.#lineage.length === 0;

@@ -209,8 +209,8 @@ function findSharedPart(
   const commonByBranch = findCommonOffset(lineage, end, referenceEnd);
   if (commonByBranch === null) return null;
 
-  // With GTIDs, an offset is a count of transactions. One that only this server has (an errant one) counts too, and would
-  // hide one that it lacks. So the sets of GTIDs decide, and the errant transactions are taken off the applied offset.
+  // With GTIDs, an offset is a count of transactions. An errant transaction, which only this server has, raises the
+  // count too, and would hide a missing one. So the sets of GTIDs decide, and `applied` leaves errant transactions out.
   const lacked = subtractGtids(parseGtidSet(reference.gtids?.all), parseGtidSet(status.gtids?.all));
   const common = Math.min(commonByBranch, reference.received - countGtids(lacked));
   const errantCount = common < commonByBranch ? status.received - common : 0;
@@ -255,7 +255,10 @@ function measureLag(
   return { lag, behind };
 }
 
-/** Logs also grow without writes, so equal digests count even at different offsets, unless a node lacks entries. */
+/**
+ * Whether the servers have the same data, by their digests. A server's log also grows without writes, so equal digests
+ * mean `equal` even at different offsets, as long as no server is behind.
+ */
 function judgeContents(views: Views, nodes: number): Agreement {
   const all = [...views.values()];
   const digests = all.filter(({ errant }) => errant === undefined).flatMap(({ digest }) => digest ?? []);
@@ -334,8 +337,9 @@ function findOutdatedServer({
     id,
     epoch: positionOfServer(lineage, status, 0).epoch,
   });
-  // Each new branch gets a later epoch, also an unrelated one: that of a Redis master that has restarted, or of a server
-  // outside the cluster. Such a log shows a successor only if its node is chosen, or follows another node of the cluster.
+  // A later epoch does not prove that the reference was replaced, because an unrelated branch gets one too: that of a
+  // restarted Redis master, or of a server outside the cluster. So an unrelated log counts only if the supervisor has
+  // chosen its node to lead, or if that node follows a node of the cluster other than the reference.
   const mayShowSuccessor = ({ id, status }: AnsweredServer): boolean => {
     if (id === chosen) return true;
     if (!status.leads && status.source !== null && status.source !== reference.id) return true;

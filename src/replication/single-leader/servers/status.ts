@@ -15,8 +15,9 @@ export interface ServerStatus extends ReplicaStatus {
    */
   readonly ancestors: readonly LogPoint[];
   /**
-   * Present if the engine names its transactions as MySQL does: all that the server has received, and the UUID of those that
-   * it writes. Such a follower can have transactions of its own at any offset. `followerWrites` counts those that it wrote while it followed.
+   * Only for an engine with MySQL's GTIDs. `all` is the set of transactions that the server has received, and `uuid`
+   * marks those that it writes itself. A follower can have such transactions at any offset: `followerWrites` counts
+   * those that it wrote while it followed.
    */
   readonly gtids?: { readonly all: string; readonly uuid: string; readonly followerWrites?: number };
   /**
@@ -41,11 +42,11 @@ export interface ServerStatus extends ReplicaStatus {
   readonly losesAtKill?: boolean;
   /** A server that leads again goes on with its old branch, and a new leader may not begin one. So offsets repeat. */
   readonly reusesBranches?: true;
-  /** Why its log can contain an offset and lack the write, as a clause. It matters when this server takes over. */
+  /** Why its log can contain an offset and lack the write, as a clause. A takeover by it sets `isRewritten`. */
   readonly doubt?: string | null;
   /** The engine cannot turn this follower into a leader. */
   readonly cannotLead?: true;
-  /** The server's own part of `stopped`, if it has halted at a transaction. */
+  /** If it has halted at a transaction: the part of the text `stopped` that comes from the server itself. */
   readonly haltReason?: string | undefined;
   /** Whether `skip` is the remedy for `stopped`. False: `manualFix` is. Absent: the node needs a new disk. */
   readonly needsSkip?: boolean;

@@ -15,7 +15,10 @@ import { findCommonOffset, findPoint, type Lineage } from './lineage.ts';
 
 export type WriteOutcome = 'kept' | 'lost' | 'unknown';
 
-/** Whether the log that ends at `end` has a write. `floors` are positions from before the write began, and `f` is its kind. */
+/**
+ * Whether the log that ends at `end` has a write. `write.at` is the position that its client recorded, and `write.f`
+ * its kind, such as `delete`. `floors` are positions that logs had reached before the write began.
+ */
 export function judgeWriteByPoint(
   lineage: Lineage,
   end: LogPoint,
@@ -27,7 +30,7 @@ export function judgeWriteByPoint(
   // The offsets of such a branch may have been used again for other writes.
   if (lineage.some(({ branch, isRewritten }) => branch === point.branch && isRewritten)) return 'unknown';
 
-  // On the leader's own branch, a later point is a write that came after the leader was asked.
+  // The leader has each write of its own branch. One beyond `end` has only come after `end` was read.
   if (point.branch === end.branch) return 'kept';
   const forkOffset = findCommonOffset(lineage, end, point);
   if (forkOffset === null) return 'unknown';
