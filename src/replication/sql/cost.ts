@@ -8,7 +8,7 @@ import { isKeyword, tokenizeSql, type SqlToken } from './sql-tokens.ts';
 import { changesSchema, splitStatements, writesRows } from './statements.ts';
 import type { SqlText } from './tables.ts';
 
-/** The names, in lower case, behind which the schema hides work. */
+/** The tables and views, in lower case, whose definitions can make a statement costly although its text looks cheap. */
 export interface CostlyNames {
   /** Views, and tables with a costly expression in a column, a constraint or an index. */
   readonly always: ReadonlySet<string>;
@@ -43,13 +43,14 @@ export function findCostlyNames(
     ({ type, tokens }) => type === 'view' || (type !== 'trigger' && hasCostlyStep(tokens)),
   );
 
+  // A plain table has no trigger and no costly expression.
   const notPlain = tablesOf([...triggers, ...costly]);
   const isCostlyTrigger = ({ tokens }: (typeof all)[number]): boolean => {
     // The condition and the body follow `ON table`.
-    const rest = tokens.slice(tokens.findIndex((token) => isKeyword(token, 'on')) + 2);
+    const action = tokens.slice(tokens.findIndex((token) => isKeyword(token, 'on')) + 2);
     const causesMoreWork = (token: SqlToken): boolean =>
       isKeyword(token, 'from', 'update', 'in') || notPlain.has(dropQuotes(token.text));
-    return rest.length > maxScanTokens || hasCostlyStep(rest) || rest.some(causesMoreWork);
+    return action.length > maxScanTokens || hasCostlyStep(action) || action.some(causesMoreWork);
   };
   return { always: tablesOf(costly), inWrites: tablesOf(triggers.filter(isCostlyTrigger)) };
 }
@@ -61,7 +62,7 @@ export function mayRunLong({ sql, params = [] }: SqlText, { always, inWrites }: 
   for (const [i, statement] of statements.entries()) {
     const { tokens } = statement;
 
-    // A definition costs nothing until a later statement uses it.
+    // Creating a view or a trigger is cheap. But a later statement may use it, and `CostlyNames` does not have it yet.
     const isDefinition = isKeyword(tokens[0], 'create') && isKeyword(tokens[1], 'view', 'trigger');
     if (isDefinition) return i < statements.length - 1;
 

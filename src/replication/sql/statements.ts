@@ -91,7 +91,7 @@ export function writesRows({ tokens }: SqlStatement): boolean {
   return tokens.some((token) => isKeyword(token, 'into', 'update', 'delete'));
 }
 
-/** Whether any node can answer the request. It may still be wrong; a node runs it without the right to write. */
+/** Whether the keywords show only reads, so any node can answer. As this may err, nodes run such SQL read-only. */
 export function onlyReads(sql: string): boolean {
   return skimStatements(sql).every(
     (statement) =>

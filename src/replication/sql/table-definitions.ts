@@ -50,7 +50,7 @@ function joinTokens(sql: string, tokens: readonly SqlToken[]): string {
       previous === undefined ||
       isKeyword(previous, '(', '.') ||
       isKeyword(token, ')', ',', '.') ||
-      [previous, token].every((one) => isKeyword(one, '<', '>', '=', '!', '|'));
+      [previous, token].every((sign) => isKeyword(sign, '<', '>', '=', '!', '|'));
     return (isTight ? '' : ' ') + spellToken(sql, token, previous);
   });
   return texts.join('');

@@ -1,6 +1,7 @@
-// Data can be compared only at the same point of a history, and under writes two nodes are seldom probed at one point.
-// So the digests of one node, the reference, are remembered, and each other node is compared with them when it gets
-// there. The result stays until a later comparison replaces it.
+// Finds the nodes whose data have diverged, by their digests (hashes of all data). Digests can be compared only at the
+// same point of a history, and under writes two nodes are seldom probed at one point. So the digests of one node, the
+// reference, are remembered, and each other node is compared with them when it reaches such a point. The result stays
+// until a later comparison replaces it.
 //
 // Example: the leader n1 shows the digest A at entry 96. Two seconds later n1 is at entry 300, and n2 shows B at entry
 // 96. Then n2 has diverged at 96, also while it is down, until it shows a digest of n1 at a later entry.
@@ -52,7 +53,7 @@ export class Comparisons {
   /** The time of the newest round; null if there was none since `forget`. */
   #roundMs: number | null = null;
 
-  /** With 0, only the samples of one round are compared, as for database servers. */
+  /** How many earlier digests of the reference to keep. With 0, as for database servers, each round stands alone. */
   constructor(maxPastPoints = 4096) {
     this.#maxPastPoints = maxPastPoints;
   }
@@ -123,7 +124,8 @@ export class Comparisons {
     const outcome = this.#outcomes.get(disk);
     if (outcome?.result === 'same') {
       if (!leads) return;
-      // Later matches among the other nodes do not show that they equal the new leader, so they fall back to its last match.
+      // A node that matched the old reference later than the new leader did is known to equal the new leader only up to
+      // that leader's last match. So its result goes back to that match.
       for (const [other, { result, atMs }] of this.#outcomes)
         if (result === 'same' && atMs > outcome.atMs) this.#outcomes.set(other, outcome);
       return;
@@ -131,7 +133,7 @@ export class Comparisons {
 
     this.#outcomes.delete(disk);
     if (outcome?.result !== 'diverged') return;
-    // A diverged follower was promoted. Its result passes to the old reference, and the matches with that one are void.
+    // A diverged follower was promoted. Now the old reference is the one that has diverged, and its matches are void.
     for (const [other, { result }] of this.#outcomes) if (result === 'same') this.#outcomes.delete(other);
     this.#outcomes.set(lastReference!, outcome);
   }

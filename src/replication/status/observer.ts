@@ -1,3 +1,8 @@
+/**
+ * The types in which a mode reports a cluster's health. The supervisor probes all nodes in *rounds*, and gives their
+ * answers to the mode's `Observer`. Its report becomes part of a *snapshot*, the cluster's status as JSON. Snapshots
+ * are also saved in the *recording* of a run, so one from an older release may lack some fields.
+ */
 import type { ValueShape } from '../../lib/shape.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
 import type { ModeOptions, ReplicaStatus } from '../protocol.ts';
@@ -85,7 +90,7 @@ export interface ShardReport {
   readonly findings: readonly ReportedFinding[];
   /** Why the shard is not fully ready yet, such as a node that has not caught up; null if it is ready. */
   readonly missing: string | null;
-  /** `diverged` stays until the nodes match again, so `difference` may name a lag or be empty meanwhile. */
+  /** `diverged` stays until the nodes match again. `difference` is only about this round, so it may not show that. */
   readonly contents: Agreement;
   /**
    * The newest comparison of each node's data, also if the node lags or is down. A node that was never compared is left
@@ -114,7 +119,7 @@ export interface ShardReport {
    * changed.
    */
   readonly fingerprint: string;
-  /** Nodes that take writes, the best first: leaders, or any replica. This name and the next are released JSON. */
+  /** Nodes that take writes, the best first: leaders, or any replica. Released JSON fixes this name and the next. */
   readonly writers: readonly NodeId[];
   /** If no node takes writes: the node that took them last, if it is known. */
   readonly lastWriter: NodeId | null;
@@ -220,7 +225,7 @@ export interface HealthFinding extends HealthNote {
   readonly manualFix?: string | undefined;
 }
 
-/** A finding before it enters a snapshot, whose released type allows any string as `next`. */
+/** A finding as an observer makes it. Its `next` must come from `encodeAdvice`, while a snapshot allows any string. */
 export interface ReportedFinding extends HealthFinding {
   readonly next: EncodedAdvice | null;
   /** It reports `stopped` of its replica. Snapshots leave this out. */

@@ -59,7 +59,10 @@ export function changesOf(body: EntryBody): readonly RowChange[] {
   }
 }
 
-/** A store counts the changes that it has executed and not yet appended to its log. This is what an entry adds to that count. */
+/**
+ * How many changes an entry stands for. A store adds this number when it executes a write, and subtracts it when it
+ * appends the entry. The count must be 0 at a commit, or the state would differ from the log.
+ */
 export function countUnlogged(body: EntryBody): number {
   if (body.kind === 'rows') return body.changes.length;
   return isWriteEntry({ body }) ? 1 : 0;

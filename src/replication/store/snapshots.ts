@@ -13,8 +13,8 @@ import type { TableItem } from '../sql/tables.ts';
 import type { Head } from './store-medium.ts';
 
 /**
- * No call takes longer if there are more keys; only the install of the users' tables grows with their size. A reader or a
- * writer ends with a rollback, a recovery, or the process.
+ * Each call takes a time that does not depend on the number of keys. Only `install` takes longer with larger SQL
+ * tables. A reader or a writer becomes invalid when the store rolls back or recovers, and when the process ends.
  */
 export interface Snapshots {
   /**

@@ -29,7 +29,7 @@ export interface Medium {
   readonly dedupe: DedupeTable;
   readonly copies: CopyTables;
   readonly versions: VersionTable;
-  /** Called before the log loses its newest epoch, so that the promise does not fall with it. */
+  /** An entry counts as a promise to follow its epoch. This stores the promise, before the log loses that entry. */
   keepPromise(epoch: Epoch): void;
 }
 

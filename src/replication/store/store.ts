@@ -11,8 +11,8 @@ import type { Assignment } from './write-plan.ts';
 
 /**
  * The data that a replica keeps. Two implementations, SQLite in `node/store/` and memory in `verify/sim/`, pass the
- * same conformance suite. All calls are synchronous and belong to a turn: the host calls `begin` before them and
- * `commit` after them. A `rollback` or a crash leaves nothing of the turn.
+ * same conformance suite. All calls are synchronous and belong to a *turn*, one transaction. The *host*, which runs the
+ * replica, calls `begin` before them and `commit` after them. A `rollback` or a crash leaves nothing of the turn.
  */
 export interface Store {
   readonly local: Local;
@@ -158,7 +158,7 @@ export interface Checkpoint {
   readonly sha256: string | null;
 }
 
-/** The part for the host. A commit writes node.db before data.db. */
+/** The calls that only the host makes. A commit writes node.db (`Local`) before data.db (the log and the state). */
 export interface HostStore extends Store {
   begin(): void;
   /**

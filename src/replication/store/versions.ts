@@ -1,7 +1,7 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
 
-/** One key, as a mode without a log keeps it. The store does not understand `text`, because the mode joins versions. */
+/** One key of a leaderless replica. `text` encodes its versions. The store never parses it: the mode merges them. */
 export interface VersionRow {
   readonly key: string;
   readonly text: string;
@@ -15,7 +15,7 @@ export interface VersionPartition {
   readonly digest: Hash48;
   readonly rows: number;
   readonly live: number;
-  /** A text of the mode. It is saved, copied and lost together with the rows. */
+  /** The mode's logical clock for these keys, as text. It is saved, copied and lost together with the rows. */
   readonly clock: string | null;
 }
 
