@@ -28,7 +28,7 @@ export interface Challenge {
   /** The options of a `link` between all nodes, which lasts for the whole run, such as `--delay 100ms`. */
   readonly network: string | null;
   planFaults(setting: FaultSetting): readonly PlannedFault[];
-  /** They run before the load. With scenarios, written values rise over all clients. */
+  /** Scripted tests that run before the workload. If there are any, all clients draw rising values from one counter. */
   readonly scenarios: readonly Scenario[];
   /** The weakest first, because the verdict names the first one that is broken. */
   readonly demands: readonly Demand[];

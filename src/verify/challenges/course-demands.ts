@@ -39,7 +39,10 @@ export function limitToFaults(command: RegExp, demand: Demand): Demand {
   };
 }
 
-/** Some write must succeed during each fault. A lone leader still serves its own clients, so the hit nodes do not count. */
+/**
+ * During each fault, some write must succeed at a node that the fault does not stop or cut off. Writes at a node that
+ * is hit do not count, because a leader that is cut off may still acknowledge those of its own clients.
+ */
 export const servesDuringFaults: Demand = {
   name: 'serves-during-faults',
   broken: 'The other nodes do not go on during a fault',
@@ -51,7 +54,7 @@ export const servesDuringFaults: Demand = {
     }),
 };
 
-/** During each fault, each node that runs must serve such a request. A node that only asks another one cannot. */
+/** During each fault, each running node must serve a request of the kind `f`. A node that only forwards it cannot. */
 export function demandEachNode(f: 'read' | 'write'): Demand {
   const judgeFault = (run: ChallengeRun, fault: FaultTime): readonly Finding[] => {
     const killed = fault.line.startsWith('kill') ? listHitNodes(fault.line) : [];
@@ -97,8 +100,8 @@ function requireSuccess(
 }
 
 /**
- * Of two concurrent writes either may win, so no claim by real time fits several leaders. But a write must replace the
- * value that its own node has shown before. Otherwise nodes could converge by ignoring writes.
+ * A write must replace the value that its own node has shown before. Otherwise several leaders could converge by
+ * ignoring writes. Linearizability would ask too much of them, because either of two concurrent writes may win.
  */
 export const overwrites: Demand = {
   name: 'overwrites',

@@ -15,13 +15,13 @@ export interface ChallengeRun {
   readonly nodes: readonly string[];
   /** All operations, in order of invocation. */
   readonly operations: readonly Operation[];
-  /** Those of the clients within the time limit. */
+  /** Those of the workload, during the time limit of the run. */
   readonly timed: readonly Operation[];
   /** Those of the scenarios. */
   readonly scripted: readonly Operation[];
   /** Those that tested the nodes after the end of all faults, without the final reads. */
   readonly afterHeal: readonly Operation[];
-  /** Null if the requests store nothing. */
+  /** The history in the form that the checkers take. Null if the requests store nothing, as in `unique-ids`. */
   readonly subject: Subject | null;
   readonly faults: readonly FaultTime[];
   /** The faults of the scenarios, during which no progress is demanded. */
@@ -46,9 +46,9 @@ export interface Demand {
   readonly name: string;
   /** The beginning of the sentence about a failure, such as `A read missed a write`. */
   readonly broken: string;
-  /** Weaker promises that follow from this one, the weakest first. If one of them is broken too, the verdict names it. */
+  /** Weaker demands that follow from this one, the weakest first. If one is broken too, the verdict names it. */
   readonly implied?: readonly Demand[];
-  /** The numbers of the hints on the challenge's page that are about this promise. */
+  /** The numbers of the hints on the challenge's page that are about this demand. */
   readonly hints?: readonly number[];
   judge(run: ChallengeRun, outOfTime: OutOfTime): Finding;
 }

@@ -86,7 +86,10 @@ export function demandAvailability(share: number): Demand {
   };
 }
 
-/** A follower may send clients away, so each node must only reply. With `readsEverywhere`, it must also serve reads. */
+/**
+ * After the last fault, some write must succeed, and each node must reply, if only with a refusal as a follower may.
+ * With `readsEverywhere`, each node must also serve the *final reads*, which end a run.
+ */
 export function demandRecovery(readsEverywhere: boolean): Demand {
   return {
     name: 'recovers',
@@ -124,7 +127,7 @@ function findMissingWrite(run: ChallengeRun): Finding | null {
 function findSilentNode(run: ChallengeRun): Finding | null {
   for (const node of run.nodes) {
     const requests = run.afterHeal.filter((request) => request.node === node);
-    // Two requests without a reply use up the time of the test, so a final read counts too.
+    // A served final read counts as a reply too, because two timeouts already use up the time for these requests.
     const hasRead = run.operations.some((read) => read.final && read.node === node && isOk(read));
     if (requests.length > 0 && !hasRead && !requests.some((request) => run.wasAnswered(request)))
       return blame(run, `${node} neither served nor refused a request`, requests);

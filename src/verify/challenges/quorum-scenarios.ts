@@ -1,8 +1,9 @@
 /**
- * Scripted tests of a user's leaderless node, with quorums of three among five. replab cannot tell a program's messages
- * apart, so it stops a request between its two rounds: it holds back the replies to the first round, cuts the links
- * that the second needs, and then delivers the replies. A write that is stopped so at n0 exists only on n0 and n1. If a
- * read there returns it without a finished repair, a later read on n2, n3 and n4 returns the older value.
+ * Scripted tests of a user's leaderless node, with quorums of three among five. A request usually has two rounds: it
+ * asks a quorum for its versions, and then stores a value on a quorum. replab cannot tell these messages apart. To stop
+ * a request in between, it holds back the replies to the first round, cuts the links that the second needs, and then
+ * delivers the replies. A write that is stopped so at n0 exists only on n0 and n1. If a read there returns it without a
+ * finished read repair, a later read on n2, n3 and n4 returns the older value.
  *
  * Nodes and clients are numbers: `host.read(1, key, [2])` lets client 1 read at n2, and a write goes to n0 by default.
  * `requireFresh` fails the run if a read misses a write. Its `Symptom` has the verdict, and the hint to show.
@@ -123,8 +124,8 @@ export const twoCoordinators = writeConcurrently('two nodes coordinate concurren
 export const oneCoordinator = writeConcurrently('one node coordinates concurrent writes of a key', [0, 0]);
 
 /**
- * Reads from the majority, which no write and no repair could reach. So the pending operations must not have
- * acknowledged or returned a value that this read lacks.
+ * Reads the key from n2, n3 and n4, which the `pending` writes and read repairs could not reach. The run fails if this
+ * read lacks a value that a pending write has acknowledged, or that a pending read has returned.
  */
 async function askMajority(host: ScenarioHost, pending: readonly Promise<Operation>[]): Promise<void> {
   const operations = await Promise.all(pending);
@@ -160,7 +161,10 @@ export const readDuringWrite: Scenario = {
   },
 };
 
-/** The write stays on the nodes from n0 up to the reader. The repair of a read at n0 can still reach n1. */
+/**
+ * A read at `reader` finds an unfinished write, which exists only on n0 (reader 0) or on n0 and n1 (reader 1). Its read
+ * repair can reach n0 and n1, but no third node.
+ */
 function readAfterWrite(summary: string, reader: 0 | 1): Scenario {
   return {
     summary,

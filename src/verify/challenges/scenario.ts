@@ -38,7 +38,10 @@ export interface ScenarioHost {
   beginFault(command: string): Promise<() => Promise<void>>;
   /** The fault of this command is in force while `during` runs. */
   withFault<T>(command: string, during: () => Promise<T>): Promise<T>;
-  /** Fails the run if `read` shows nil, or a value that was acknowledged before `write` began. */
+  /**
+   * Fails the run if `read` shows nil, or a value that was acknowledged before `write` began. The verdict quotes both
+   * operations, and those in `between`.
+   */
   requireFresh(symptom: Symptom, write: Operation, read: Operation, between?: readonly Operation[]): void;
   /** Reads the key at all nodes, and fails the run if two of them differ. */
   requireSameValue(symptom: Symptom, key: string): Promise<void>;

@@ -19,8 +19,9 @@ export interface JudgedDemand {
   readonly hints?: readonly number[] | undefined;
 }
 
-/** The time for the verdict on one demand, and then for the search of the fewest operations. */
+/** The time for one demand: for its verdict, and then for the search of the fewest operations that show a violation. */
 const budgetMs = 10_000;
+/** The same for each weaker demand that it implies. */
 const impliedMs = 1000;
 const tookLong = 'the search for an order took too long; a run with fewer requests may decide it';
 

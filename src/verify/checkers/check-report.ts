@@ -34,7 +34,7 @@ export interface CheckRequest {
   readonly claims: readonly string[] | null;
   /** The time limit for each claim. */
   readonly budgetMs: number;
-  /** A witness may use the rest of the budget, and not only as much time as its verdict took. */
+  /** Shrinking a violation to few operations may take the rest of the budget, and not just as long as its verdict. */
   readonly shrink?: boolean;
   /** Also return the history in the format of Elle. */
   readonly exported: boolean;
@@ -109,9 +109,10 @@ export interface CheckReport {
 }
 
 /**
- * Checks claims about a history. Throws HistoryMistake. If the user named a claim and it is undecided, the
- * verdict of the whole history cannot be `valid`. Otherwise undecided claims do not count, and neither do claims that
- * were not promised to a load. If nothing was promised to it, the history is valid if it violates no claim.
+ * Checks claims about a history, and throws HistoryMistake if it is malformed. The verdict of the whole history:
+ *
+ * - An undecided claim counts only if the user named it. The history is then not `valid`.
+ * - A claim that was not promised to a load does not count, unless none was. A violation then gives `unknown`.
  */
 export function checkHistory(
   history: History,
@@ -120,7 +121,7 @@ export function checkHistory(
   progress: (line: string) => void,
 ): { readonly report: CheckReport; readonly exported: string | null } {
   requireKnownNames(history.header, request);
-  const kind = request.kind ?? kinds.find((one) => one === history.header.model);
+  const kind = request.kind ?? kinds.find((name) => name === history.header.model);
   const options = {
     ...(kind === undefined ? {} : { kind }),
     ...(request.initial === undefined ? {} : { initial: request.initial }),
@@ -269,7 +270,10 @@ function exportOf({ kind, operations }: Subject): string {
 
 function withOnlyFinalReads(subject: Subject): Subject {
   const isRead = ({ id }: Operation): boolean => subject.steps[id]!.every(({ kind }) => kind === 'read');
-  return { ...subject, operations: subject.operations.filter((one) => one.final || !isRead(one)) };
+  return {
+    ...subject,
+    operations: subject.operations.filter((operation) => operation.final || !isRead(operation)),
+  };
 }
 
 /** Claims that were not promised cannot change the exit code, so each gets little time. */

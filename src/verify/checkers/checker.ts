@@ -19,8 +19,8 @@ export interface Witness {
   readonly why: readonly string[];
   readonly operations: readonly Operation[];
   /**
-   * A search names all operations that it tried. This returns a smaller witness. It takes more searches, so it runs
-   * after the verdict.
+   * The witness of a search has all operations that it tried to order. This function returns a smaller one. That takes
+   * more searches, so it is called only after the verdict.
    */
   readonly shrink?: (outOfTime: OutOfTime) => Witness;
   readonly cutShort?: CutShort;
@@ -88,8 +88,8 @@ export function violated(
 export const alikeMax = 8;
 
 /**
- * The writes that a witness names if its argument needs all of them to have ended. If they are many, the last stands for
- * all.
+ * Chooses the writes to name in a witness that relies on all of `writes` having ended: all of them, or, if they are
+ * more than `alikeMax`, only the one that ended last.
  */
 export function nameAlike(writes: readonly Operation[]): readonly Operation[] {
   return writes.length <= alikeMax ? writes : [writes.reduce((a, b) => (b.end > a.end ? b : a))];

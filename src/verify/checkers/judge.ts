@@ -61,9 +61,10 @@ export function isTooShort({ reason }: { readonly reason: string | null }): bool
 }
 
 /**
- * Outside a load, a missing sibling proves no violation, because a user may have replaced it with a token from
- * elsewhere. But a claim that holds only for that reason is `unknown`. Null: it also holds if named sessions replace
- * only what they have seen.
+ * For keys with siblings (concurrent values), in a history that no load recorded. There a write may be *blind*: it may
+ * replace a sibling that its session never read, because users can pass tokens to each other. So a missing sibling
+ * proves no violation. But a claim that holds only thanks to blind writes is `unknown`. Null: it also holds if named
+ * sessions replace only what they have seen.
  */
 function checkWithoutBlindWrites(checker: Checker, subject: Subject, outOfTime: OutOfTime): Finding | null {
   if (subject.kind !== 'multi-value-register' || subject.blindWrites !== 'all') return null;

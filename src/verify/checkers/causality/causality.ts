@@ -41,8 +41,8 @@ export function findBadPattern(
 }
 
 /**
- * The three causal claims and `sequential` begin with the same patterns. They share the finding, but not the order,
- * which is large.
+ * A cache, because the three causal claims and `sequential` all look for the same bad patterns first. It keeps only the
+ * finding: the causal order is large, so each claim builds its own.
  */
 const causalFindings = new WeakMap<Subject, Finding>();
 

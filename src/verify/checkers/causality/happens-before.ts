@@ -44,8 +44,8 @@ export function readFromAll(reader: ChainNode, shown: readonly ChainNode[]): rea
 const cellsMax = 50_000_000;
 
 /**
- * In a graph with more nodes than this, so many searches look for a shorter cycle than the first one. Each visits so
- * many nodes.
+ * Limits the search for a short cycle to report. In a graph with more nodes than this, it starts from this many nodes,
+ * and each search after the first visits at most this many. In a smaller graph, the first cycle is reported.
  */
 const triesMax = 200;
 

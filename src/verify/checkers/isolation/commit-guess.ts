@@ -26,8 +26,9 @@ export interface Guess {
 }
 
 /**
- * The sequence respects the known dependencies, and transactions that read a version commit before the next version.
- * Where several sequences are possible, it follows `preferred`, a sequence of nodes.
+ * Guesses a sequence of commits, and with it the order of each key's runs. The sequence respects the dependencies in
+ * the graph. Except under snapshot isolation, the readers of a version commit before the writer of the next one. Where
+ * several sequences are possible, it follows `preferred`, a sequence of the transactions' nodes in the graph.
  */
 export function commitsByGuess(
   { graph, transactions }: TransactionGraph,
@@ -65,17 +66,17 @@ export function commitsByGuess(
 
   // A depth-first search without recursion: a transaction commits after all its predecessors.
   const commit = (first: number): void => {
-    const path = [{ node: first, rest: listPredecessors(first) }];
+    const path = [{ node: first, predecessors: listPredecessors(first) }];
     isVisited[first] = 1;
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-      const next = top.rest.next();
+      const next = top.predecessors.next();
       if (next.done === true) {
         path.pop();
         if (top.node < transactions.length) sequence.push(top.node);
         for (const { runs, run } of runsBegunBy.get(top.node) ?? []) runs.push(run);
       } else if (isVisited[next.value] === 0) {
         isVisited[next.value] = 1;
-        path.push({ node: next.value, rest: listPredecessors(next.value) });
+        path.push({ node: next.value, predecessors: listPredecessors(next.value) });
       }
     }
   };

@@ -10,7 +10,7 @@ export class Graph {
   readonly #to: number[] = [];
   readonly #kinds: number[] = [];
   #size: number;
-  /** Edges sorted by the node that they leave. Created at the first query. */
+  /** Created at the first query. The edges that leave node n are those in `edges` from `first[n]` to `first[n + 1]`. */
   #index: { readonly first: Int32Array; readonly edges: Int32Array } | null = null;
 
   constructor(size: number) {
@@ -134,7 +134,7 @@ export class Graph {
           members.push(member);
         } while (member !== node);
         if (members.length === 1 && !this.#hasLoop(node, mask)) continue;
-        for (const one of members) component[one] = components;
+        for (const inComponent of members) component[inComponent] = components;
         components += 1;
       }
     }

@@ -20,7 +20,7 @@ import type { VersionRun } from './txn-keys.ts';
 /** By node: the edge through which it was reached. */
 type ReachedBy = ReadonlyMap<number, number>;
 
-/** The most nodes that a short search visits, to avoid trying an order that would fail. */
+/** The most nodes that `#hasShortPath` visits. Its answer only decides which pair is reversed first. */
 const nearMax = 500;
 
 export class Implications {
@@ -29,8 +29,8 @@ export class Implications {
   readonly #forbidden: ForbiddenCycles;
   readonly #nodes: ReadonlyMap<Operation, number>;
   /**
-   * If two rw edges in a row are allowed, it has each transaction twice: as copy 1 after an rw edge, and otherwise as
-   * copy 0.
+   * The graph in which every cycle is a violation. Snapshot isolation allows two anti-dependencies (rw edges) in a row,
+   * so there it has each transaction twice: copy 1 is reached by an rw edge, and copy 0 by any other.
    */
   readonly #graph: Graph;
   /** For each edge of `#graph`: the edge of `#txns.graph` that it comes from. Null if the two are the same graph. */

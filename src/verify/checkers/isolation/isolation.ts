@@ -5,9 +5,8 @@
  *     T1: read x → nil, write y=1
  *     T2: read y → nil, write x=1    write skew: each has an anti-dependency (rw) on the other
  *
- * This is not serializable, but snapshot isolation allows it. If some order of all versions has no forbidden cycle, some
- * order of commits explains every read (Adya 1999; for snapshots: Cerone and Gotsman 2018). If the reads leave the order
- * of versions open, as with registers, it is searched for. In a long history that search may run out of time.
+ * This is not serializable, but snapshot isolation allows it. If some order of all versions has no forbidden cycle,
+ * some order of commits explains every read (Adya 1999; for snapshots: Cerone and Gotsman 2018).
  */
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from '../checker.ts';
 import { hasCycle, nameCycle, type ForbiddenCycles } from './cycles.ts';
@@ -75,8 +74,9 @@ function checkUnique(transactions: Transactions | Finding, level: Level, outOfTi
 }
 
 /**
- * Whether an order of versions has to be searched for. Versions that no transaction read can have any order that the
- * graph allows. This is not enough for snapshots, because each order makes other cycles with two rw edges in a row.
+ * Whether an order of versions has to be searched for, which may run out of time in a long history. Reads can leave the
+ * order open, as with registers. If nobody read the open versions, any order that the graph allows will do. The
+ * exception is snapshot isolation with an allowed cycle in the graph: there an order may add a forbidden one.
  */
 function needsSearch(keys: readonly KeyRuns[], graph: TransactionGraph, { mask, apart }: Level): boolean {
   // The first run of a key is known to come first, so only a key with two more runs has an open order.

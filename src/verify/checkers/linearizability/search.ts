@@ -6,8 +6,7 @@
  *     bob:   |- write x=2 -|      |- read x → 1 -|
  *
  * The search takes 1 and then 2, finds that the read does not fit, backtracks, and succeeds with 2, 1, read. An
- * *unknown* operation has no outcome, and may take effect at any later time, or never. No shortcut below changes the
- * result.
+ * *unknown* operation has no outcome, and may take effect at any later time, or never. No pruning changes the result.
  */
 import { formatValue, type Value } from '../../history/value.ts';
 import type { OutOfTime } from '../checker.ts';
@@ -241,8 +240,8 @@ class Search {
   }
 
   /**
-   * Remembers the configuration, and returns whether it is new. It is the state, and which operations are still open
-   * among those that can be next.
+   * Remembers the *configuration*, and returns whether it is new. A configuration is the key's state and the set of
+   * operations that are not taken yet. Listing those that can be next is enough to identify that set.
    */
   #isNew(): boolean {
     const first = this.#next[this.#tail]!;
@@ -250,7 +249,7 @@ class Search {
     let minEnd = Infinity;
     for (let at = first; at !== this.#tail; at = this.#next[at]!) {
       const { start, end } = this.#taken[at]!.operation;
-      // All later operations are open too, because an operation that is open ended before they began.
+      // No later operation can have been taken, because one that is not taken ended before they began.
       if (start > minEnd) break;
       minEnd = Math.min(minEnd, end);
       config += encodeOffset(at - first);

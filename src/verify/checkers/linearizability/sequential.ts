@@ -56,14 +56,14 @@ export const sequential: Checker = {
     // Pairs can be derived only for registers with unique values.
     const order = subject.kind.endsWith('register') ? HappensBefore.of(chains, subject) : null;
     if (order === null || 'verdict' in order) return searchForOrder(chains, subject, outOfTime);
-    // If the history is not even causal, the reads near that violation make a cycle without the many pairs of all other reads.
+    // If the history is not even causal, the reads near that violation are enough to derive a cycle.
     const causal = causalFindingOf(subject, order, outOfTime);
     const reads = causal.verdict === 'violated' ? readsNear(causal.witness, order) : order.reads;
     return checkForcedOrder(order, reads, outOfTime) ?? searchForOrder(chains, subject, outOfTime, order);
   },
 };
 
-/** The reads among so many operations before and after a witness often make a shorter cycle. */
+/** A read is near a violation if at most this many operations lie between them. Such reads often give a short cycle. */
 const nearMax = 2000;
 
 function readsNear({ operations }: Witness, { reads }: HappensBefore): readonly ReadFrom[] {

@@ -22,15 +22,15 @@ export function withoutUnseen(
   if (kind === 'string') return withoutUnseenText(taken, mayDrop);
 
   // A cas that is left out may have been the only operation that saw another write, so repeat until nothing changes.
-  let rest = taken;
+  let kept = taken;
   for (;;) {
-    const seen = new Set(rest.flatMap(({ step }) => seenBy(step, kind)));
-    const remaining = rest.filter(
+    const seen = new Set(kept.flatMap(({ step }) => seenBy(step, kind)));
+    const remaining = kept.filter(
       (candidate) =>
         candidate.step.kind === 'read' || !mayDrop(candidate) || seen.has(formatValue(candidate.step.value)),
     );
-    if (remaining.length === rest.length) return rest;
-    rest = remaining;
+    if (remaining.length === kept.length) return kept;
+    kept = remaining;
   }
 }
 

@@ -5,9 +5,6 @@
  * time. Otherwise it is *backward*: the key had the value at some moment in it.
  *
  *     write x=1   write x=2   read x → 1    the backward zone of 2 is inside the forward zone of 1
- *
- * The register is linearizable if and only if no read ends before its write begins, no two forward zones overlap, and no
- * backward zone is inside a forward one.
  */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, type Value } from '../../history/value.ts';
@@ -34,7 +31,11 @@ interface Zone {
   readonly started: Operation | null;
 }
 
-/** Returns the contradiction, or null if the register is linearizable. No value may be written twice, or equal `initial`. */
+/**
+ * Returns the contradiction, or null if the register is linearizable. It is if and only if no read ends before its
+ * write begins, no two forward zones overlap, and no backward zone is inside a forward one. No value may be written
+ * twice, or equal `initial`.
+ */
 export function zoneContradiction(taken: readonly TakenStep[], initial: Value): Witness | null {
   const { key } = taken[0]!.step;
   const values = valuesOf(taken, initial);
