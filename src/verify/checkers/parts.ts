@@ -3,8 +3,8 @@
  *
  *     write a=1, incr b, write c=1, incr c    a is checked as a register, b as a counter, and c not at all
  *
- * A claim that is false for some keys is false for all of them together. The reverse does not hold for every claim, so
- * each part says which keys it is about.
+ * A claim that one part violates is violated by the whole history. But some claims can hold for each part and still
+ * fail for all keys together, so each part says which keys it is about.
  */
 import { HistoryMistake } from '../history/mistake.ts';
 import type { History, Operation } from '../history/operation.ts';

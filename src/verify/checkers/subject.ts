@@ -1,6 +1,6 @@
 /**
- * Prepares a history for the checkers. The result, a *subject*, has each operation as steps on single keys, and the kind
- * of these keys, which follows from what was done to them:
+ * Prepares a history for the checkers. The result, a *subject*, has each operation as steps on single keys, and the
+ * kind of these keys, which follows from what was done to them:
  *
  *     write x=1, read x → 1       register
  *     add x 1, read x → [1]       set
@@ -51,9 +51,9 @@ export interface Subject {
    */
   readonly marksFinal: boolean;
   /**
-   * Which writes of a multi-value register may replace values that the history does not show their session to have seen.
-   * A load has none. In other histories, people can pass on what they have seen (`--token`), and a client without a name
-   * replaces all values.
+   * Which writes of a multi-value register are *blind*: they may replace values that, as far as the history shows,
+   * their session has not seen. A load has none. In other histories, people can pass on what they have seen
+   * (`--token`), and a client without a name replaces all values.
    */
   readonly blindWrites: 'none' | 'unnamed' | 'all';
   /** The cluster keeps one of several concurrent writes, so it can acknowledge a write that never takes effect. */

@@ -11,12 +11,13 @@ import { countBefore } from '../../../lib/sorted.ts';
 
 /** The reads of a set or list that show one element. */
 export interface ElementReads {
-  /** The read that ended first. `last`: the read that ended last. */
+  /** The read that ended first. */
   readonly first: Operation;
+  /** The read that ended last. */
   readonly last: Operation;
 }
 
-/** Only the logs of the nodes can give `undecided`. */
+/** Reads never give `undecided`. It comes from the replication logs, if they cannot tell whether a write was kept. */
 export type ElementOutcome = 'survivors' | 'lost' | 'stale' | 'neverRead' | 'undecided';
 
 export class ElementOutcomes {
@@ -26,7 +27,7 @@ export class ElementOutcomes {
   /** By element: the starts of the reads that show it, in order. */
   readonly #shownAt = new Map<string, number[]>();
 
-  /** `copies`: the names of the elements that a read shows. */
+  /** `copies`: the elements that a read shows, each under a name of its own, such as `7` and `7 (copy 2)`. */
   constructor(reads: readonly { readonly read: Operation; readonly copies: readonly string[] }[]) {
     const seen = new Map<string, ElementReads>();
     const byStart = reads.toSorted((a, b) => a.read.start - b.read.start);

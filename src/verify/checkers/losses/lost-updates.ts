@@ -33,7 +33,10 @@ export const lostUpdates: Checker = {
   },
 };
 
-/** Each write of a value (a source) allows one update of it. A list only grows, so equal lists are the same version. */
+/**
+ * Each write of a value (a *source* of it) can be the base of only one update. So if more updates have found a value
+ * than it has sources, one of them is lost. A list only grows, so equal lists are the same version.
+ */
 function checkUpdates(subject: Subject): Finding {
   const versions = valueVersionsOf(subject);
   const isList = subject.kind === 'list';
@@ -52,7 +55,8 @@ function checkUpdates(subject: Subject): Finding {
       if (isList)
         return describeLoss(updates, `the list${ofKey(key)} with ${elementsOf(value).length} elements`, []);
 
-      // An update that writes the same value again is a source too, but not for itself or for the updates that had ended.
+      // An update such as `cas 0=>0` is a source too. But neither this update nor those that had ended before it can
+      // have read its write, so they need enough other sources.
       const endedCount = countBefore(updates.length, (i) => updates[i]!.end > operation.start);
       const withoutOwnWrite = versions.of(key, value, operation, step);
       if (endedCount >= withoutOwnWrite.count)

@@ -4,8 +4,8 @@
  *     write x=1   write x=2   final read x → 1    2 is lost, because the key ends with an older value
  *     write x=1   write x=2   final read x → 2    nothing is known to be lost: 1 counts as `overwritten`
  *
- * The second history could hide the loss of 1, which only the logs of the nodes can show. In a multi-value register, the
- * final reads must also show each acknowledged value that no write may have replaced.
+ * The second history could hide the loss of 1, which only the logs of the nodes can show. In a multi-value register,
+ * the final reads must also show each acknowledged value that no write may have replaced.
  */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
@@ -56,6 +56,7 @@ function registerTally(
   const acknowledged = writes.filter(({ outcome }) => outcome === 'ok');
   const reads = keySteps.filter(({ step }) => step.kind === 'read');
   const lastEnd = acknowledged.reduce((last, { end }) => Math.max(last, end), -1);
+  // The reads that show how the key ended: the final ones, or in other histories those after the last write.
   const lastReads = reads.filter(({ operation }) =>
     marksFinal || logPositions !== null ? operation.final : operation.start > lastEnd,
   );
@@ -120,11 +121,13 @@ function findMissingWrites(
   const { operation, version } = newest;
   const shown = new Set(lastReads.flatMap(({ step }) => valuesIn(step.value).map(formatValue)));
 
-  /** Null: the loss of this write would not show. */
+  /** Whether the last reads lack a write. Null: they could look the same if it were lost. */
   const isMissing = (write: Operation): boolean | null => {
     const isOlder = deletions.isBehind(version, operation, write);
+    // Nodes may differ, so a write is lost only if every last read shows an older value.
     if (isOlder === true && reads.every((read) => deletions.isBehind(read.version, read.operation, write)))
       return true;
+    // In a multi-value register, a value that no write may have replaced must be among the siblings.
     const hasToStay = replacements?.from(write) === Infinity;
     if (hasToStay) return !shown.has(formatValue(write.input));
     const mayBeReplaced = replacements !== null && write.input !== null;

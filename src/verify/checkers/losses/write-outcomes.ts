@@ -16,7 +16,7 @@ import { describeOperation } from '../words.ts';
 
 type Violation = Extract<Finding, { verdict: 'violated' }>;
 
-/** After one of these events, a node may lack what a read has seen. */
+/** The events of a cluster after which a node may lack a write that a read has already seen. */
 export const upheavals: ReadonlySet<string> = new Set(['promoted', 'started', 'wiped', 'disk-restored']);
 
 /** False only if the history records the events of its cluster, and none of them can lose a write. */
@@ -24,7 +24,7 @@ function mayHaveUpheaval({ happened }: History): boolean {
   return happened?.some(({ name }) => upheavals.has(name)) ?? true;
 }
 
-/** The same checkers, of which `lost-writes` also takes `outcomes`. */
+/** Returns the same checkers, but `lost-writes` also uses `outcomes`: the losses that the running cluster knows of. */
 export function addWriteOutcomes<One extends Checker>(
   checkers: readonly One[],
   history: History,
@@ -32,10 +32,13 @@ export function addWriteOutcomes<One extends Checker>(
 ): readonly One[] {
   const check: Checker['check'] = (subject, outOfTime) =>
     joinOutcomes(lostWrites.check(subject, outOfTime), subject, history, outcomes);
-  return checkers.map((one) => (one.name === lostWrites.name ? { ...one, check } : one));
+  return checkers.map((checker) => (checker.name === lostWrites.name ? { ...checker, check } : checker));
 }
 
-/** The promises to a load end with the load. So writes that the cluster has lost only afterwards break no promise. */
+/**
+ * Turns the promise of `lost-writes` into `allowed` if the cluster has lost writes, but no event during the load can
+ * have caused that. The loss then came after the load, and a cluster's promises to a load end with it.
+ */
 export function excuseLaterLoss(
   { name }: Checker,
   promise: Promised | null,
@@ -87,7 +90,7 @@ const needsCluster =
 const readElsewhere =
   'the last read lacks a write, but it may only be stale, because another node took the write; `replab lost` compares with the leader';
 
-/** Whether the history is of a single leader that may have lost a write, and has neither logs nor reads that would show it. */
+/** Whether a single leader may have lost a write, and the history has neither logs nor reads that would show it. */
 function mayHideLoss({ figures }: Finding, { logs, marksFinal }: Subject, history: History): boolean {
   const { life: incarnation, siblings, dropsWrites } = history.header;
   const hasOneLeader = incarnation !== undefined && siblings !== true && dropsWrites !== true;

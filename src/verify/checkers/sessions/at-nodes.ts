@@ -66,7 +66,7 @@ export class ShownAtNodes {
   }
 }
 
-/** The write that a read has seen. The search has chosen one if there are several. */
+/** The write that a read has seen. If its value has several writes, `searchSources` has chosen one of them. */
 export function writerOf({ version }: RegisterRead): Operation {
   return version.writers[0]!;
 }
@@ -102,7 +102,8 @@ export function writesInOrder(
     limitsOf(read) {
       const { key } = read.version;
 
-      // Find the newest write of this key that the node must have, and the earlier read that proves it.
+      // Find the newest write of this key that the node must have, and the earlier read at the node that proves it.
+      // That read has shown either this write (first loop), or a later write of its group to any key (second loop).
       let strictest: { readonly proof: RegisterRead; readonly write: Operation } | undefined;
       const floor = (): number => strictest?.write.start ?? -1;
       for (const proof of shown.before(read, key)) {

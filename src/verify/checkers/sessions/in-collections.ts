@@ -6,8 +6,7 @@
  *     read x → [2 1]                                the wrong order
  *     read y → [2], then read x → [] at that node   if 1 went to x, and 2 to y
  *
- * A node that has shown a write must have applied all writes before it, on every key. The reads of one operation come
- * from one node.
+ * A node that has shown a write must have applied all writes before it, on every key.
  */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue } from '../../history/value.ts';
@@ -57,6 +56,7 @@ export interface KeyElements {
   readonly views: readonly View[];
 }
 
+/** `demandsOf` gives the guarantee's demands for one key. Repeated elements first get unique names (`checkRenamed`). */
 export function checkInCollections(
   subject: Subject,
   demandsOf: (key: KeyElements) => readonly Demand[],
@@ -80,6 +80,7 @@ function checkUnique(
   let seen = 0;
   const check = (view: View, shownAtNode: Shown): Finding | null => {
     const laterElements = new LaterElements(view);
+    // Whether some demand applies to this read, so that it could have shown a violation.
     let isTested = false;
     for (const demand of demands.get(view.key)!) {
       const earlierIndex = view.indexes.get(demand.earlier.text);
@@ -102,7 +103,7 @@ function checkUnique(
     return null;
   };
 
-  // A read without a node counts as the only read of its node.
+  // The reads of one operation come from one node. If the history does not name it, it counts as a node of its own.
   const byNode = Map.groupBy(views.keys(), (read) => read.node ?? read.id);
   for (const reads of byNode.values()) {
     const shownAtNode = new Shown();

@@ -1,6 +1,5 @@
 /**
- * Names each stale read of a history by the way in which its client could notice it, for `watch`, labs, pages and
- * slides:
+ * Names each stale read of a history by how its client could notice it, for `watch`, labs, pages and slides:
  *
  *     ann: write x=2, read x → 1                         misses own write
  *     bob: read x → 2, read x → 1                        back in time
@@ -30,7 +29,10 @@ export const staleNames = {
 export interface StaleRead<O = Operation> {
   readonly kind: keyof typeof staleNames;
   readonly read: O;
-  /** A write that the read lacks, although it was acknowledged before the read began. It is a lost one only if no other is known. */
+  /**
+   * A write that the read lacks, although it was acknowledged before the read began. A write that the cluster has lost
+   * is named only if the read is not known to lack another one.
+   */
   readonly missed: O;
   /** For `back` and `order`: the earlier read of the same client that showed more. */
   readonly before?: O;
@@ -72,8 +74,9 @@ function identify({ line, start }: Operation): string {
 }
 
 /**
- * The checker takes no counters. But if one node or one log has ordered the increments, each is a write of its result.
- * Other counters are left out, because a sum of several leaders can come back to an earlier value. So are edited keys.
+ * `staleness` takes no counters. But if one node or one log has ordered the increments, each is a write of its result.
+ * Other counters are left out, because a sum of several leaders can come back to an earlier value. Keys with an `edit`
+ * are left out too.
  */
 function countersAsRegisters(operations: readonly Operation[]): readonly Operation[] {
   const happened = operations.filter(({ outcome }) => outcome !== 'fail');
@@ -118,7 +121,7 @@ function createClassifier(
 
   const hasPassed = createPassedTest(writes);
   return (read, first) => {
-    /** A read that lacks a write also lacks each later one, unless it shows that. */
+    /** The read lacks `first`. So it also lacks a write between `first` and itself, unless it shows its value. */
     const isMissedToo = (write: Operation | undefined): write is Operation =>
       write !== undefined && precedes(first, write) && precedes(write, read) && !showsWrite(read, write);
 
@@ -149,7 +152,10 @@ function createClassifier(
   };
 }
 
-/** Returns a test of whether a read shows `missed` or a later write. A value can be written twice, so the value alone is no proof. */
+/**
+ * Returns a test of whether a read shows `missed` or a later write. A value can be written twice, so the value alone is
+ * no proof.
+ */
 function createPassedTest(writes: readonly Operation[]): (read: Operation, missed: Operation) => boolean {
   const byValue = Map.groupBy(writes, (write) => {
     const { f, key, input } = asRegisterOperation(write);
@@ -191,8 +197,8 @@ export function countEntriesAhead(read: Operation, write: Operation): number | n
 }
 
 /**
- * Whether a read that a user types can miss this operation of a load. An addition to a set writes another key than its
- * history names.
+ * Whether a user's own read of a key can miss an operation `f` of a load on that key. It cannot miss an `add`, because
+ * each element of a set is stored under another key: `add s0 7` writes `s0/7`.
  */
 export function mayBeMissed(f: string): boolean {
   return f !== 'read' && f !== 'add';

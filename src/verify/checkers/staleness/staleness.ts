@@ -4,8 +4,8 @@
  *     write x=1   write x=2   write x=3   read x → 1    stale: it misses 2 writes
  *
  * The counts are lower bounds, because a write that is concurrent with the one that was read never counts. Only a
- * multi-value register has to show such a write too, or a value that may have replaced it. The figures count every stale
- * read, and the witness is the worst.
+ * multi-value register has to show such a write too, or a value that may have replaced it. The figures count every
+ * stale read, and the witness is the worst.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
@@ -98,9 +98,9 @@ function judgedRead(read: Operation, step: KeyStep, missed: number, first: Opera
 }
 
 /**
- * Checks registers key by key, in real time. The writes of a key are in chains: one for each session if there are
- * siblings, and otherwise only one. A read has missed each acknowledged write that began after its value's horizon in
- * the write's chain.
+ * Checks registers key by key, in real time. `Ancestry` puts the writes of a key into chains: one for each session if
+ * there are siblings, and otherwise only one. In each chain, a value has a *horizon*: it cannot have replaced a write
+ * that began after that moment. So a read of the value has missed each such write that was acknowledged before it.
  */
 function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
   const versions = valueVersionsOf(subject);

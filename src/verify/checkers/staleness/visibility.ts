@@ -1,6 +1,6 @@
 /**
- * Measures how long each acknowledged write stayed invisible: the time from its acknowledgement to the start of the last
- * read that missed it.
+ * Measures how long each acknowledged write stayed invisible: the time from its acknowledgement to the start of the
+ * last read that missed it.
  *
  *     write x=2 is acknowledged at 10 ms; reads at 15 ms and 40 ms show 1, and a read at 60 ms shows 2    30 ms
  *
@@ -35,8 +35,8 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
       .filter(({ end }) => end < lastReadStart)
       .toSorted((a, b) => a.start - b.start);
 
-    // The writes of a key are in chains: one for each session if there are siblings, and otherwise only one. A read
-    // misses the writes of a chain that began after its horizon there.
+    // `Ancestry` puts the writes of a key into chains: one for each session if there are siblings, and otherwise only
+    // one. For each chain, a read has a *horizon*: its value cannot have replaced a write that began after that moment.
     const stale = reads
       .filter(({ missed }) => missed > 0)
       .map(({ read, step }) => ({
@@ -53,7 +53,7 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
   return times;
 }
 
-/** The times for one set, which are the stable latency of Jepsen's set-full. Elements are compared as numbers and texts. */
+/** The times for one set: the stable latency of Jepsen's set-full. Elements are compared as numbers and texts. */
 function timeElements(keySteps: readonly TakenStep[]): readonly number[] {
   const done = keySteps.filter(({ operation }) => operation.outcome === 'ok');
   const latestFirst = done.filter(({ step }) => step.kind === 'read').toReversed();
@@ -74,7 +74,7 @@ function timeElements(keySteps: readonly TakenStep[]): readonly number[] {
   return [...times.values()];
 }
 
-/** The times of the `writes` of one chain, which are in the order in which they began. `stale` has the latest read first. */
+/** The times of the `writes` of one chain, which are sorted by start. `stale` has the latest read first. */
 function timeChain(
   writes: readonly Operation[],
   chain: number,

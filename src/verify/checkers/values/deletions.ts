@@ -1,13 +1,12 @@
 /**
- * Decides whether a read of a multi-value register has missed a write, if its key also has deletions. A deletion removes
- * the values that its session has seen and leaves no mark, so the siblings that stay can be older than all that is gone:
+ * Decides whether a read of a multi-value register with deletions has missed a write. A deletion removes the values
+ * that its session has seen and leaves no mark, so the siblings that stay can be older than all that is gone:
  *
  *     ann: write x=a
  *     bob:             write x=b   delete x   read x → a    correct: bob had not seen a, so he removed only b
  *
  * So after a possible deletion, old siblings prove no violation, and such reads do not count as observations. The
- * deletion itself is missed if a read shows a value that it had to remove, here b. Other registers treat a deletion like
- * any write.
+ * deletion itself is missed if a read shows a value that it had to remove, here b.
  */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
@@ -15,6 +14,7 @@ import { firstSeen, WritesByEnd } from './replacements.ts';
 import { byKey, type Subject, type TakenStep } from '../subject.ts';
 import type { ValueVersion } from './versions.ts';
 
+/** Only multi-value registers have deletions here. In other registers, a deletion is a write like any other. */
 export class Deletions {
   readonly #byKey = new Map<string, DeletionsOfKey>();
 
@@ -35,7 +35,8 @@ export class Deletions {
   }
 
   /**
-   * Whether a read that began after `write` shows an older version. Null: no version could prove that.
+   * Whether `version`, which `read` saw after `write` had ended, lacks the effect of that write. Null: no version could
+   * prove that, because a deletion may have removed the write, or the write is a deletion with no certain effect.
    * `newSessionsFindAll`: a deletion that is its session's first use of the key has to remove all acknowledged values,
    * as `staleness` demands.
    */

@@ -14,11 +14,6 @@ import { countBefore } from '../../../lib/sorted.ts';
 import { byKey, isBlindWrite, type Subject, type TakenStep } from '../subject.ts';
 import { entry } from '../walk.ts';
 
-/**
- * Says until when the values of a multi-value register have to stay. In a load, a write replaces the values that its
- * session has seen, and no others. A session sees values by its reads, and by the answers to its writes. An answer
- * without an outcome shows it no values of others. In other histories any write may replace everything.
- */
 export class Replacements {
   readonly #replacedFrom = new Map<Operation, number>();
 
@@ -132,7 +127,10 @@ function isWrite({ step }: TakenStep): boolean {
 /** Finds the write that began first among those that ended after a moment. */
 export class WritesByEnd {
   readonly #byEnd: readonly Operation[];
-  /** For each index of `#byEnd`: the two writes from there on that began first. The second serves if the first is excepted. */
+  /**
+   * For each index of `#byEnd`: the two writes from there on that began first. The second serves if the first is
+   * excepted.
+   */
   readonly #earliestTwo: (readonly Operation[])[] = [];
 
   constructor(writes: readonly Operation[]) {
@@ -145,7 +143,7 @@ export class WritesByEnd {
     this.#earliestTwo.reverse();
   }
 
-  /** The earliest start of a write that ended after a moment, or Infinity. `except`: a write does not replace itself. */
+  /** The earliest start of a write that ended after a moment, or Infinity. `except`: no write replaces itself. */
   firstStart(after: number, except: Operation | null): number {
     const index = countBefore(this.#byEnd.length, (i) => this.#byEnd[i]!.end > after);
     return this.#earliestTwo[index]?.find((write) => write !== except)?.start ?? Infinity;

@@ -6,8 +6,7 @@
  *
  * This is valid if the first read takes the first write of 1, and the last read the other one. Each read takes the
  * earliest source that it can, because that demands the least of later reads. If a read has none, the search goes back
- * to the last read that had a part in this (conflict-directed backjumping, Prosser 1993). With unique values it never
- * goes back.
+ * to the last read that had a part in this (conflict-directed backjumping, Prosser 1993).
  */
 import { countBefore } from '../../../lib/sorted.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -23,8 +22,9 @@ export interface RegisterRead {
 }
 
 /**
- * When a read is blamed for a conflict, this says which of its other sources would cause the same conflict, and need no
- * try: none, the later writes of the same session, or all later writes. Each level includes those before it.
+ * If the source of an earlier read leaves a later read without one, this says which other sources of the earlier read
+ * would do the same, so that the search can skip them: none, the later writes of the same session, or all later writes.
+ * Each level includes those before it.
  */
 export const alike = { none: 0, laterOfSession: 1, later: 2 } as const;
 
@@ -108,6 +108,7 @@ interface Choice {
   readonly retry: Retry | null;
 }
 
+/** Checks the guarantee `rule`. If all values are unique, the search takes each read once and never goes back. */
 export function searchSources(
   subject: Subject,
   versions: ValueVersions,

@@ -2,9 +2,9 @@
  * Limits the work of shrinking a *witness*, the operations that show a violation, because the verdict must not wait for
  * it.
  *
- * Shrinking has several stages. Each gets a fixed number of steps, so that an easy witness is the same on every machine.
- * After those it goes on only until it is *late*: until it has taken as long as the verdict did. So a hard witness can
- * keep needless operations, and differ between runs. `cutShort` then names the limit that was reached.
+ * Shrinking has several stages. Each gets a fixed number of steps, so that an easy witness is the same on every
+ * machine. After those it goes on only until it is *late*: until it has taken as long as the verdict did. So a hard
+ * witness can keep needless operations, and differ between runs. `cutShort` then names the limit that was reached.
  */
 import type { CutShort, OutOfTime } from '../checker.ts';
 
@@ -43,8 +43,8 @@ export class Effort {
   }
 
   /**
-   * Counts one check of a part of the history. It has `named` operations, and `all` with the writes that stand for the
-   * rest.
+   * Counts one check of a part of the history. `named`: the number of operations that its witness would name. `all`:
+   * the number of checked operations, which include the writes that stand in for the rest of the history.
    */
   countCheck(named: number, all: number): void {
     this.#work += named;

@@ -2,10 +2,10 @@
  * Shrinks a violation to its *witness*: the fewest operations that contradict the claim by themselves. For example, a
  * history of thousands of operations may come down to `write x=1, write x=2, read x → 1`.
  *
- * The search checks *parts* of the history as if they were histories. The other operations cannot resolve a part's
- * contradiction, because their reads need not have been made, and their writes may have taken effect at any time, or
- * never. Only other writes of the same values could, so each part is also checked together with those. In the end the
- * witness gets the writes of the values that its argument rests on (their *sources*).
+ * The search checks *parts* of the history as if they were histories. Such a check leaves out all other reads, and lets
+ * the other writes take effect at any time, or never. So a contradiction in a part is one in the whole history, unless
+ * another write of a value that the part saw resolves it. Each part is therefore also checked together with those
+ * writes. In the end the witness gets the writes of the values that its argument rests on (their *sources*).
  */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
@@ -24,13 +24,13 @@ import { listed } from '../words.ts';
 
 /** With at most so many operations, all pairs and triples are tried. */
 const triedMax = 24;
-/** If every write takes part in a search, one step of it counts as so many checked operations. */
+/** For counters, strings and locks, each check includes all writes. One step then counts as this many operations. */
 const stepWork = 20;
 
 /**
- * No operation of the result can be left out, and in a short history no other two or three are enough. But if the effort
- * ends before that, the witness says so (`cutShort`). Reads of counters, strings and locks depend on many writes, so for
- * them the result is the smallest one that a short search finds.
+ * No operation of the result can be left out, and in a short history no other two or three are enough. But if the
+ * effort ends before that, the witness says so (`cutShort`). Reads of counters, strings and locks depend on many
+ * writes, so for them the result is the smallest one that a short search finds.
  */
 export function smallestWitness(
   checker: Checker,
@@ -53,7 +53,8 @@ function shrinkInStages(
   parts: HistoryParts,
   effort: Effort,
 ): Witness {
-  // Stage 1, for a checker that has searched and names all operations that it tried: take the last ones, or let it shrink them.
+  // Stage 1, only for a checker that has searched for an order and names all operations that it tried. Take the last of
+  // them if they are enough, and otherwise let the checker shrink its own witness.
   const tail = first.shrink === undefined ? undefined : findTail(first.operations, parts);
   effort.beginStage();
   let witness = first;
@@ -72,13 +73,13 @@ function shrinkInStages(
   }
   if (parts.isOver() && part.length > Math.max(triedMax, witness.operations.length)) return witness;
 
-  // Stage 3: add the writes that a reader needs.
+  // Stage 3: add the writes that a person needs to follow the argument.
   effort.beginStage();
   const best = parts.finish(part);
   return { anomaly: best.anomaly, why: best.why, operations: best.operations };
 }
 
-/** Drops operations while the rest still contradicts the claim. Each halving earns the steps of a new stage. */
+/** Drops operations while the rest still contradicts the claim. Each time the part has halved, it gets new effort. */
 function dropOperations(
   begin: readonly Operation[],
   parts: HistoryParts,
@@ -117,7 +118,7 @@ function findTail(operations: readonly Operation[], parts: HistoryParts): readon
   return undefined;
 }
 
-/** Finds a part that contradicts the claim, because a checker need not name all operations that its argument rests on. */
+/** Finds a part that contradicts the claim. A checker need not name all operations that its argument rests on. */
 function widen(
   operations: readonly Operation[],
   all: readonly Operation[],
@@ -201,7 +202,7 @@ class HistoryParts {
   }
 
   /**
-   * The witness of a part that contradicts the claim, with the writes that a reader needs: one for each value that the
+   * The witness of a part that contradicts the claim, with the writes that explain it: one for each value that the
    * contradiction rests on, and those of equal values that would resolve it at another time or in another session.
    */
   #complete(part: readonly Operation[]): Witness {
@@ -210,20 +211,21 @@ class HistoryParts {
     if (others.length === 0) return found;
 
     const sources = this.#findSources(part, {});
-    const rest = others.filter((write) => !sources.includes(write));
-    // The writes that the witness does not show may take effect at any time.
+    const nonSources = others.filter((write) => !sources.includes(write));
+    // The writes that the witness does not show are `loose`: they may take effect at any time.
     const showing = (some: readonly Operation[]): Surroundings => ({
       writers: [...sources, ...some],
-      loose: rest.filter((write) => !some.includes(write)),
+      loose: nonSources.filter((write) => !some.includes(write)),
     });
     const witnessWith = (some: readonly Operation[]): Witness | null => this.#witnessOf(part, showing(some));
 
-    // Rivals write a value that has several writes. With many loose ones, a search takes too long.
-    const rivals = rest.filter((write) =>
+    // A *rival* is another write of a value that has several. With many loose rivals, a search takes too long.
+    const rivals = nonSources.filter((write) =>
       this.#versionsWrittenBy(write).some((version) => this.#writersOf(version).length > 1),
     );
     if (rivals.length <= triedMax) {
-      const needed = witnessWith([]) === null ? this.#fewest(rest, (some) => witnessWith(some) !== null) : [];
+      const needed =
+        witnessWith([]) === null ? this.#fewest(nonSources, (some) => witnessWith(some) !== null) : [];
       // With the writes of equal values, the contradiction can rest on more values than without them.
       const moreSources = this.#findSources(part, showing(needed));
       const whole = needed.length <= triedMax ? witnessWith([...needed, ...moreSources]) : null;
@@ -356,8 +358,8 @@ class HistoryParts {
   }
 
   /**
-   * The values that `part` saw, and that neither they nor `others` wrote in time, except the initial value. A cas that
-   * changes nothing is not the source of its value.
+   * The values that `part` saw, but that no operation of `part` or `others` began to write before the read ended. The
+   * initial value is left out. A cas that changes nothing is not the source of its own value.
    */
   #findMissing(
     part: readonly Operation[],

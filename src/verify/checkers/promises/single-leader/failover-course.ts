@@ -67,13 +67,13 @@ export class FailoverCourse {
       return `${failover} failover may lose writes with ${rule} on ${size} nodes`;
     }
 
-    // A forced promotion or a restored disk ends the promise in any case.
+    // The settings are safe. But after a forced promotion or a restored disk, any failover may lose writes.
     const promotions = this.#happened.flatMap((event) => peekFields(event, 'promote') ?? []);
     const diskLosses = this.#happened.flatMap((event) => diskLossBy(event) ?? []);
     if (promotions.some(({ force }) => force === true)) return 'a promotion was forced';
     if (diskLosses.some((loss) => loss !== 'empty')) return 'a disk went back to an earlier state';
 
-    // Only quorum failover keeps it through wiped disks and changed members.
+    // Only quorum failover stays safe when disks are wiped or the members change.
     if (failover === 'quorum' && this.wasAlways('failover', 'quorum')) return null;
     if (diskLosses.length > 0) return 'a node with an empty disk may have taken part';
     if (this.haveMembersChanged) return 'the members changed without quorum failover';

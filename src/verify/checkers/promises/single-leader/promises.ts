@@ -1,11 +1,11 @@
 /**
- * Says which claims a single-leader cluster has promised to a load. The leader puts all writes into one order, and every
- * node applies them in that order. The rest depends on where reads went, and on what happened to the leader:
+ * Says which claims a single-leader cluster has promised to a load. The leader puts all writes into one order, and
+ * every node applies them in that order. The rest depends on where reads went, and on what happened to the leader:
  *
  *     all reads at the one leader                      every claim
  *     reads at followers                               `consistent-prefix`, but not `read-your-writes`
  *     the same with `--guarantee read-your-writes`     both
- *     a leader was replaced without handing over       no claim about reads, unless quorum failover and barriers were on
+ *     a leader was replaced without handing over       claims about reads need quorum failover, `--read-level barrier`
  */
 import type { ClusterSetup, Happening } from '../../../history/setup.ts';
 import type { ClaimName } from '../../checkers.ts';
@@ -49,7 +49,7 @@ function factsOf(
     isEverywhere,
     shards,
     whyOneCopy: readsLeader && lost === null ? explainOneCopy(moved, failovers) : null,
-    whyDiverging: ended.discarded === null ? null : explainApart(failovers),
+    whyDiverging: ended.discarded === null ? null : explainDivergence(failovers),
     whyStale: readsLeader
       ? `${moved}, and a client may read at the old leader until it hears of that`
       : `reads go to ${readsOneNode ? read : (readPolicyWords[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
@@ -58,6 +58,10 @@ function factsOf(
   };
 }
 
+/**
+ * Why reads at the leader behave like those of a single copy, or null. Once the leader has changed, a client may still
+ * read at the old one. The read level `barrier` rules that out: a majority confirms the leader for each read.
+ */
 function explainOneCopy(moved: string | null, failovers: FailoverCourse): string | null {
   if (moved === null) return 'one leader served all reads and writes';
   return failovers.isSafeByVotes && failovers.wasAlways('readLevel', 'barrier')
@@ -65,7 +69,7 @@ function explainOneCopy(moved: string | null, failovers: FailoverCourse): string
     : null;
 }
 
-function explainApart(failovers: FailoverCourse): string | null {
+function explainDivergence(failovers: FailoverCourse): string | null {
   if (!failovers.wasAlways('fencing', 'on')) return 'with --fencing off, a replaced leader goes on leading';
   return failovers.wasAlways('rejoin', 'discard', 'keep')
     ? null
@@ -98,7 +102,7 @@ const ofLogOrder = ofReads(({ replaced, shards }) => {
     : allowed('each shard has a log of its own, and a node may have more of one than of another');
 });
 
-/** The causal claims need one log, and both session guarantees. */
+/** The causal claims need one log, and sessions that have both read-your-writes and monotonic reads. */
 const ofCauses = ofReads(({ shards, readsOwnWrites, readsMonotonically, whyStale }) =>
   shards === 1 && readsOwnWrites && readsMonotonically
     ? promised('sessions see what they wrote and read, in the order of one log')
