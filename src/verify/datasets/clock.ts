@@ -26,7 +26,7 @@ const zoneStepMs = 15 * minuteMs;
 const roundingsMs = [1, 5, 10, 15, 30, 60, 1440].map((minutes) => minutes * minuteMs);
 const farthestDeadlineMs = 11 * 365 * dayMs;
 
-/** A date, a time of day, or a long number. Unlike a timestamp, each is more often a plain value, such as an interval. */
+/** A date, a time of day, or a long number. Unlike a timestamp, each is usually a plain value, such as an interval. */
 export const clockLikeTexts: RegExp =
   /(?<!\d)(?:\d{4}-\d\d-\d\d(?:[T:-]\d\d){0,3}|\d\d?(?::\d\d){1,2}(?!:\d)|\d{8}[T_-]\d{6}|\d{6,14})(?!\d)/g;
 
@@ -45,7 +45,7 @@ export function findClockReadings(found: string, clean: string, span: ClockSpan)
   for (const earlier of inClean!) {
     const maxStepMs = findLongestStep(earlier, span);
     for (const later of inRun!) {
-      // An interval that was added twice looks like a time just after midnight.
+      // 00:00:30 and 00:01:00 look like times just after midnight, but may be an interval that was added twice.
       if (later.ms === 2 * earlier.ms) continue;
       const stepMs = later.form === 'time' ? modulo(later.ms - earlier.ms, dayMs) : later.ms - earlier.ms;
       if (later.form === earlier.form && stepMs > 0 && stepMs <= maxStepMs)
@@ -69,8 +69,8 @@ function readClock(text: string, { startMs, endMs }: ClockSpan): ClockReading | 
     return { text, form: 'time', ms: Date.UTC(1970, 0, 1, hour, minute, second) };
   }
 
-  // A date, perhaps with its time: 2027-01-15 or 20270115080001. The digits must survive a round trip, unlike those of a
-  // 13th month.
+  // A date, perhaps with its time: 2027-01-15 or 20270115080001. The digits must survive a round trip, unlike those of
+  // a 13th month.
   const [century, year, month, ...rest] = text.match(/\d\d/g)!.map(Number);
   const dateMs = Date.UTC(century! * 100 + year!, month! - 1, ...rest);
   const isDate = new Date(dateMs).toISOString().replaceAll(/\D/g, '').startsWith(text.replaceAll(/\D/g, ''));

@@ -1,6 +1,6 @@
 /**
- * Decides whether a difference in the data shows that a run of a sweep has written more than the clean run, or less. The
- * data alone cannot tell, because a second debit looks like a missing credit. For a balance of 460 in place of 480:
+ * Decides whether a difference in the data shows that a run of a sweep has written more than the clean run, or less.
+ * The data alone cannot tell, because a second debit looks like a missing credit. For a balance of 460 in place of 480:
  *
  *     the debit has committed more often than in the clean runs    `more`
  *     a credit has committed less often                            `less`
@@ -39,7 +39,7 @@ export function weighCommits(clean: readonly CommitList[], found: CommitList): W
     const surplus = (inRun!.get(pattern)?.length ?? 0) - commits.length;
     if (!isSteady || surplus !== 0) isAsUsual = false;
     if (isSteady && surplus > 0) hasMore = true;
-    // A worker that waits for data may stop just before its last pop.
+    // A blocking command such as BLPOP may be missing only because its worker stopped just before the last call.
     if (isSteady && surplus < 0 && !commits[0]!.isBlocking) hasLess = true;
   }
 
@@ -47,7 +47,7 @@ export function weighCommits(clean: readonly CommitList[], found: CommitList): W
   return isAsUsual ? null : undefined;
 }
 
-/** Returns a test of whether the commits that a run lacks can explain a difference. Each explains only its own tables. */
+/** Returns a test of whether a run's missing commits can explain a difference. Each explains only its own tables. */
 export function locateLack(
   clean: CommitList | undefined,
   found: CommitList | undefined,
@@ -59,7 +59,7 @@ export function locateLack(
   const known = new Set(data.tables.map(({ name }) => name));
   return ({ kind, one }) =>
     lacking.some(({ tables, writes, isOpaque, isBlocking }) => {
-      // With two stores, a command of Redis explains no row.
+      // In a sweep of both an SQL database and Redis, a Redis command explains no row.
       if (one.item.kind === 'row' && writes?.length && writes.every(({ keys }) => keys)) return false;
       // A script or a blocking command may write nothing, as the last poll of a worker does. So its lack explains no
       // extra item.
@@ -69,7 +69,7 @@ export function locateLack(
     });
 }
 
-/** Returns a test of whether the statements that a run has repeated can explain a difference: they write its table or key. */
+/** Returns a test of whether a run's repeated statements can explain a difference: they write its table or key. */
 export function locateRepeats(
   clean: CommitList | undefined,
   found: CommitList | undefined,
@@ -131,8 +131,9 @@ export class CleanChanges {
     differences: readonly DataDifference[],
     evidence: CommitEvidence,
   ): ReadonlyMap<WriteDirection, readonly DataDifference[]> {
-    // A blind retry writes only what the clean run wrote. A new kind of record, such as a refund, or a new counter shows
-    // that the program has noticed its error. Such a table or key proves no double write, but the others still can.
+    // A blind retry writes only what the clean run wrote. A new kind of record, such as a refund, or a new counter
+    // shows that the program has noticed its error. Such a table or key proves no double write, but the others still
+    // can.
     const novel = differences.filter((difference) => this.#isNovel(difference));
     const recovered = new Set(novel.map((difference) => difference.one.item.owner));
     return Map.groupBy(differences, (difference) => {
@@ -175,13 +176,14 @@ export class CleanChanges {
     if (isSure && lean === 'less')
       return mayLack(difference) || this.#weighData(difference, null, false) === 'less' ? 'less' : null;
 
-    // A lock that was taken twice does not explain a higher number in another table.
+    // A repeated commit counts only for the tables and keys that it writes. For example, a lock that was taken twice
+    // does not explain a higher number in another table.
     const direction = this.#weighData(difference, isSure && !mayRepeat(difference) ? null : lean, isSure);
-    // A run that has made all commits lacks none. It may have popped twice.
+    // The counts show no missing commit, so data that look like less prove nothing: the run may have popped twice.
     return isSure && lean === 'more' && direction === 'less' ? null : direction;
   }
 
-  /** The direction that the data show. `lean` and `isSure` are as in `CommitEvidence`, and matter only for a changed field. */
+  /** The direction that the data show. `lean` and `isSure` (see `CommitEvidence`) matter only for a changed field. */
   #weighData(difference: DataDifference, lean: WriteDirection, isSure: boolean): WriteDirection {
     const { kind, one } = difference;
     if (kind === 'changed') return this.#weighChange(difference, lean, isSure);
@@ -214,6 +216,7 @@ export class CleanChanges {
 
     const cleanMove = readNumber(expected) - readNumber(before ?? []);
     if (Number.isNaN(cleanMove)) return lean;
+    // The number has moved exactly twice as far as in the clean run.
     if (excess === cleanMove) return 'more';
     // A second debit among larger credits looks like a missing credit, so the move must agree with `lean`.
     const byMove = excess * cleanMove > 0 ? 'more' : 'less';
@@ -221,7 +224,7 @@ export class CleanChanges {
   }
 }
 
-/** The shape of an item. A repeated write may have other numbers: the second row of a ledger has another running total. */
+/** The shape of an item. A repeated write may have other numbers, such as the running total in a ledger's next row. */
 function withoutNumbers({ item, family, leaves }: MaskedItem): string {
   const hide = (text: string): string => text.replaceAll(/-?(?:\d+(?:\.\d+)?|<id>)/g, '#');
   return (
@@ -231,7 +234,7 @@ function withoutNumbers({ item, family, leaves }: MaskedItem): string {
   );
 }
 
-/** The clean run has changed a flag, or a number in a date, an interval or an array, and this run has changed it again. */
+/** Whether the clean run changed a flag, or a number in a date, interval or array, and this run changed it again. */
 function isNextStep(
   before: readonly MaskedLeaf[],
   expected: readonly MaskedLeaf[],

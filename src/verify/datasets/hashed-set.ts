@@ -4,8 +4,9 @@ import { countBefore } from '../../lib/sorted.ts';
 export type TextSet = Pick<ReadonlySet<string>, 'has'>;
 
 /**
- * A set for the ids or names of a large baseline. It calls `list` at the first question, and keeps 8 bytes for each text.
- * Hashes can collide: in a set of a million, one in 280 million new texts counts as old, and stays unmasked.
+ * A set that keeps only a hash of each text (8 bytes), for the ids or names that a large database has before a sweep.
+ * It calls `list` at the first `has`. Hashes can collide: a set of a million texts wrongly contains one in 280 million
+ * others. Such a new id or name then counts as old, and the comparison does not mask it.
  */
 export function createHashedSet(list: () => Iterable<string>): TextSet {
   let hashes: Float64Array | undefined;

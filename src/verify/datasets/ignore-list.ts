@@ -18,7 +18,10 @@ export class IgnoreList {
     });
   }
 
-  /** A table may be named with or without its schema, and a key with or without its database. */
+  /**
+   * Whether a pattern matches the table or key `owner`, or the field at `path` in it. A table may be named with or
+   * without its schema, and a key with or without its database. Each call also records which patterns have matched.
+   */
   covers(owner: string, isTable: boolean, path: readonly string[] = []): boolean {
     if (this.#only?.(owner) === false) return true;
     if (this.#patterns.length === 0) return false;
@@ -35,7 +38,10 @@ export class IgnoreList {
     return matching.length > 0;
   }
 
-  /** A name is right also if its table is empty, or the same in all runs. */
+  /**
+   * Matches the patterns against all names of a dataset. A comparison never asks about a table that is empty or the
+   * same in all runs, so `describeUnmatched` would otherwise report a correct pattern for it.
+   */
   noteNames({ tables, keys }: Dataset): void {
     if (this.#patterns.every(({ given }) => this.#matched.has(given))) return;
     for (const { name, columns } of tables) for (const column of columns) this.covers(name, true, [column]);

@@ -1,13 +1,11 @@
 /**
- * Splits the data of a database into *items*, so that two runs of a program can be compared as multisets, whether they used
- * SQL tables or Redis keys. An item then splits into *leaves*, its single values, so that a comparison can ignore some:
+ * Splits SQL tables and Redis keys alike into *items*, so that the data of two runs can be compared as multisets. An
+ * item then splits into *leaves*, its single values, so that a comparison can ignore some:
  *
  *     data                                  items                         leaves
  *     the row (1, '{"tags":["a","b"]}')     one `row`                     id = 1, doc.tags = a, doc.tags = b
  *     the hash user:1 with name = Ann       one `key`                     name = Ann
  *     the list jobs with x, x               two equal items of `member`   x in each
- *
- * To compare two datasets, `contrast` cheaply drops most of what they share, and `cancelEqual` drops the rest of it.
  */
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { dropCommon, pickEach } from '../../lib/paged.ts';
@@ -40,7 +38,10 @@ export const ttlField = '(TTL)';
 
 const deepestJson = 32;
 
-/** The items of a dataset. There may be millions, so an item exists only while a loop or a comparison needs it. */
+/**
+ * The items of a dataset. There may be millions, so an item exists only while a loop or a comparison needs it. To
+ * compare two datasets, `contrast` cheaply drops most of what they share, and `cancelEqual` drops the rest of it.
+ */
 export class DataItems implements Iterable<DataItem> {
   readonly data: Dataset;
   readonly #hidden: ReadonlySet<string>;
@@ -59,8 +60,9 @@ export class DataItems implements Iterable<DataItem> {
   }
 
   /**
-   * `[items of this dataset, items of the other]`, without the rows and keys that are the same in both. Some equal items
-   * remain, such as the unchanged members of a changed list. The result of `cancelEqual` is as if none had been dropped.
+   * `[items of this dataset, items of the other]`, without the rows and keys that are the same in both. Some equal
+   * items remain, such as the unchanged members of a changed list. The result of `cancelEqual` is as if none had been
+   * dropped.
    */
   contrast(other: DataItems): TwoSides<DataItem> {
     const ownTables = [...this.data.tables];
@@ -95,7 +97,7 @@ export class DataItems implements Iterable<DataItem> {
     return total;
   }
 
-  /** One item for the fields of the key, if it has any, and one for each member. A bare value has the field name `''`. */
+  /** One item for the key's fields, if it has any, and one for each member. A bare value has the field name `''`. */
   listOfKey(key: DataKey): readonly DataItem[] {
     const { name, expiresAtMs } = key;
     if (this.#hidden.has(name)) return [];
@@ -188,7 +190,7 @@ function addLeaves(leaves: DataLeaf[], path: readonly string[], value: unknown):
   }
 }
 
-/** Parses a JSON object or array, and returns any other text as it is. Numbers stay text: a double would round long ones. */
+/** Parses a JSON object or array, and returns other text as it is. Numbers stay text: a double rounds long ones. */
 function parseIfJson(text: string): object | string {
   if (!/^\s*[[{]/.test(text) || isJsonDeeperThan(text, deepestJson)) return text;
   const revive = (_: string, value: unknown, context?: { readonly source?: string }): unknown =>

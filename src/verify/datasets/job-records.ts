@@ -25,7 +25,7 @@ export function isJobQueue(owner: string, fields: readonly string[]): boolean {
   return queueNames.test(owner) || (fields.some((field) => attemptNames.test(field)) && signs.length > 1);
 }
 
-/** Whether a field has a name under which queues record the attempts of a job, their errors, its worker or its lease. */
+/** Whether a field has a name under which queues record a job's attempts, their errors, its worker or its lease. */
 export function isRetryField(field: string): boolean {
   return [attemptNames, errorNames, workerNames, leaseNames].some((names) => names.test(field));
 }
@@ -35,8 +35,9 @@ export function isJobField(field: string): boolean {
 }
 
 /**
- * Whether a difference only records a further attempt of a job. `isErased`: the row is about to be erased. A row that
- * stays needs more signs: two fields of a job, and another count of attempts beside an error.
+ * Whether a difference only records a further attempt of a job. `isErased`: the comparison runs just before a test
+ * fixture erases the data. Other rows need more signs: two fields that are typical of a job, and for a changed error
+ * field also a changed count of attempts.
  */
 export function isJobRetryRecord(difference: DataDifference, isErased: boolean): boolean {
   if (difference.kind !== 'changed' || difference.found.length === 0) return false;

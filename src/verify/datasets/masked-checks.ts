@@ -6,7 +6,7 @@
  *     token still has its value from before the run           the clean run has replaced it
  *     the list `queue` has its members in another order       possible evidence, but no proof
  *
- * Below, `found` is from the run with the fault, `expected` from a clean run, and a *leaf* is one value of a row or key.
+ * `found` is from the run with the fault, `expected` from a clean run, and a *leaf* is one value of a row or key.
  */
 import { pickEach } from '../../lib/paged.ts';
 import type { DataKey, Dataset } from '../../model/dataset.ts';
@@ -100,7 +100,8 @@ export class MaskedChecks {
       } else if (movedTime !== null) {
         yield noteChange(name, movedTime, true);
       } else if (listNumbers(runLeaves) !== listNumbers(cleanLeaves)) {
-        // Requests that swap their ids use the same numbers. A step from `level 1` to `level 2` does not.
+        // If requests had only swapped their ids, both runs would have the same numbers in this field. Here they
+        // differ, as `level 1` and `level 2` do.
         yield noteChange(name, describeValues(found[0]!, expected[0]!));
       }
     }
@@ -158,7 +159,8 @@ export class MaskedChecks {
     const [found, expected] = [sortTimes(leaves[0]), sortTimes(leaves[1])];
     if (found.length === 0 || found.length !== expected.length) return null;
     const { startMs, cleanMs } = this.spanUntil(run);
-    // A write that sets the present time does so again when it repeats. So a later time is the back-off of a retry.
+    // If the clean run stored the present time, a repeated write would do so too. So unless a commit is missing, a time
+    // in the future is taken for the back-off that a retry has scheduled.
     const isPresent = expected.every(({ original }) => isStampedBetween(original, startMs, cleanMs));
     if (!lacksCommit && (isPresent || mayRetryStamp(found[0]!, this.writtenFields))) return null;
     const at = found.findIndex(({ ms }, i) => this.#outrunsClock(ms, expected[i]!.ms, run));
@@ -166,7 +168,8 @@ export class MaskedChecks {
   }
 
   #outrunsClock(foundMs: number, cleanMs: number, run: Dataset): boolean {
-    // The clean runs get less slack, so that a deadline with a random part shows there first.
+    // The two clean runs are compared with less slack. So a deadline with random jitter already differs between them,
+    // and `#unsteady` keeps it out of later comparisons.
     return outrunsClock(foundMs, cleanMs, this.spanUntil(run), run === this.#ends[1].data ? 1000 : minuteMs);
   }
 }

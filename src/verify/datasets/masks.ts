@@ -152,8 +152,8 @@ export class DataMasks {
   }
 
   /**
-   * Whether a key is hidden because its family has a key that expires soon. That hides the keys of the family which may
-   * expire too, and those whose names have an id that may have shifted.
+   * Whether a key is hidden because it may have expired. Only a family in which some key expires soon has such keys:
+   * those that may expire too, and those with one of `ids` in their name, which may mean another key in each run.
    */
   isFleeting(item: DataItem, ids: ReadonlySet<string>): boolean {
     if (this.#expiring.size === 0 || !this.#expiring.has(this.#findFamily(item))) return false;
@@ -269,7 +269,6 @@ export class DataMasks {
     if (!this.#varying.has(name)) this.leftOut.set(name, reason);
   }
 
-  /** Admits one field after the other, as long as the clean runs stay equal. So they are equal in the end. */
   /**
    * Learns which fields of a family differ between the clean runs. It adds one field after the other to the comparison,
    * and keeps a field only if the runs stay equal. So the clean runs are equal under the masks in the end.

@@ -1,22 +1,21 @@
 /**
- * Finds wrong values in a field that is random in some rows only.
- *
- * A sweep runs a program twice without a fault (the clean runs), then with one (the trapped run), and compares the data. If
- * a field differs between the clean runs, `masks.ts` hides it in all rows. That hides too much in this column of values:
+ * Finds wrong values in a field that is random in some rows only. A sweep runs a program twice without a fault (the
+ * clean runs), then with one (the trapped run), and compares the data. If a field differs between the clean runs,
+ * `masks.ts` hides it in all rows. That hides too much in this column of values:
  *
  *     name     clean run 1   clean run 2   trapped run
  *     salt     'x7Kq29fA'    'p0Lm44zB'    'c3Rt81uW'     random: ignore it
  *     visits   1             1             2              the clean runs agree, so 2 is suspect
- *
- * So this file compares a hidden value after all, if both clean runs have it in the same row. Two rolls of a die can agree
- * by luck, so it skips a value that resembles the field's *draws*: the values on which the clean runs disagree.
  */
 import type { FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import type { MaskedItem, MaskedLeaf } from './masks.ts';
 import { uuidMark } from './text-mask.ts';
 
-/** Two draws do not agree by luck if their random part has this many characters. */
+/**
+ * The *draws* of a field are its values on which the clean runs disagree. Two draws do not agree by luck if their
+ * random part has this many characters.
+ */
 const minUniqueLength = 8;
 /** Widens the range of plausible draws, because half and twice of a small number are close together. */
 const drawMargin = 5;
@@ -37,6 +36,10 @@ interface Cell {
   readonly leaf: MaskedLeaf;
 }
 
+/**
+ * Compares a hidden value after all, if both clean runs have it in the same row. Two rolls of a die can agree by luck,
+ * so it skips a value that resembles the draws of its field.
+ */
 export class RandomValues {
   /** The random fields, for rules that ask whether a write touched one. A field occurs once for each draw or UUID. */
   readonly fields: readonly RandomField[];

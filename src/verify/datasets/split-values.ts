@@ -1,21 +1,18 @@
 /**
- * Finds a random value that has split in two. A signup stores a new token and mails it. Its retry replaces the stored token,
- * but keeps the first mail:
+ * Finds a random value that has split in two. A signup stores a new token and mails it. Its retry replaces the stored
+ * token, but keeps the first mail. Both columns differ in each run, so the comparison masks them and finds the data
+ * equal. But the clean runs show that they are *linked*: they share a random word. After the trap, the link is broken:
  *
  *                  tokens.token   mails.body
  *   clean run 1    7f3a9c01       Confirm with 7f3a9c01
  *   clean run 2    c24e88b5       Confirm with c24e88b5
  *   after a trap   90d1be72       Confirm with 5a6f03c4
- *
- * The comparison masks both columns, because they differ in each run, and so it finds the data equal. But the clean runs show
- * that the columns are linked: they share a random word. After the trap, that link is broken.
- *
- * A token that is refreshed on purpose leaves the same data, so a split value is never a finding.
  */
 import { showName } from './differences.ts';
 import type { MaskedItem } from './masks.ts';
 import { maskTimes, splitOffUuids } from './text-mask.ts';
 
+/** A token that is refreshed on purpose leaves the same data, so a split value is never a finding. */
 export interface SplitValue {
   /** A sentence for each broken link. */
   readonly details: readonly string[];
@@ -48,7 +45,10 @@ type Places = ReadonlyMap<string, Place>;
 interface Link {
   readonly from: string;
   readonly to: string;
-  /** The partners are equal as a whole. One shared word is then not enough, as the user's id in `uploads/USER/FILE`. */
+  /**
+   * A cell's *partner* is a cell of the other place that shares a word with it. True if partners are equal as a whole.
+   * Then one shared word is not enough, such as the user's id in two different paths `uploads/USER/FILE`.
+   */
   readonly isCopy: boolean;
   /** The number of cells of `from` that have no partner in `to`, even in a clean run. */
   readonly unmatched: number;
@@ -57,7 +57,7 @@ interface Link {
 }
 
 const maxSentences = 20;
-/** Thousands of keys may hold the id of one import. Each is linked to only so many of the others, and a split still shows. */
+/** Thousands of keys may hold the id of one import. Each is linked only to this many, and a split still shows. */
 const maxPartnersOfWord = 8;
 /** Each link costs a pass over its two places, in each run. All links together may have so many cells. */
 const maxLinkedCells = 10_000_000;
@@ -171,8 +171,9 @@ function listTexts({ item, family, leaves, randomLeaves }: MaskedItem): readonly
 }
 
 /**
- * The parts of a text that may be a random value: `url?t=Ab12Cd34%2B` has `ab12cd34`. `order-Ab12Cd34` is a word too, and so is
- * its long piece. A UUID has no pieces, because those of version 7 begin with the time, and it equals its form without hyphens.
+ * The parts of a text that may be a random value: `url?t=Ab12Cd34%2B` has `ab12cd34`. `order-Ab12Cd34` is a word too,
+ * and so is its long piece. A UUID has no pieces, because those of version 7 begin with the time, and it equals its
+ * form without hyphens.
  */
 function splitWords(text: string, nowMs: number): readonly string[] {
   const { uuids, rest: withTimes } = splitOffUuids(text);
@@ -183,7 +184,7 @@ function splitWords(text: string, nowMs: number): readonly string[] {
   return [...new Set(all.map((word) => word.toLowerCase()))];
 }
 
-/** For each place, the others with which it shares a random word. A short word of letters may be a name from a small list. */
+/** For each place, those that share a random word with it. A short word of letters may be a name from a small list. */
 function findPartners(places: Places): ReadonlyMap<string, ReadonlySet<string>> {
   const holders = new Map<string, string[]>();
   for (const [title, { words }] of places)

@@ -55,13 +55,13 @@ export interface Operation {
   readonly final: boolean;
   /** The position of an acknowledged write in the replication log: `1@n1/12`, or `1=1@n2/4` in shard 1. */
   readonly at?: string | undefined;
-  /** For a single command in a mode with a common log: the position at which the node answered a read. */
+  /** Outside a load, in a mode whose nodes share one log: the position in it at which the node answered a read. */
   readonly readAt?: string;
-  /** For a single command: the value of a counter after `incr`. */
+  /** Outside a load: the value of a counter after `incr`. */
   readonly result?: string;
   /** The line of the invocation. */
   readonly line: number;
-  /** A page draws the operation, so reasons leave out its line and its process, which would only distract. */
+  /** The user sees the operation in a drawing. So sentences about it leave out its line and its process number. */
   readonly isDrawn?: true;
 }
 
@@ -73,7 +73,7 @@ export interface LogRecord {
   readonly log: { readonly starts: readonly string[]; readonly last: string } | null;
 }
 
-/** What a running cluster knows about the acknowledged writes of one of its histories, by the lines of their invocations. */
+/** What a running cluster knows about the acknowledged writes of a history, by the lines of their invocations. */
 export interface WriteOutcomes {
   readonly lost: readonly number[];
   readonly undecided: readonly number[];

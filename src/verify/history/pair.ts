@@ -78,7 +78,7 @@ function operation(id: number, invoked: HistoryEvent, start: number, completion?
   };
 }
 
-/** A process with a name has a number that is not in the file. */
+/** Names a client in an error message. If the file gave its process a name, the user would not know the number. */
 function clientOf({ process, session }: HistoryEvent): string {
   return session === null || session === String(process) ? `process ${process}` : `the process of ${session}`;
 }

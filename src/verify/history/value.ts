@@ -37,7 +37,7 @@ export function formatValue(value: Value): string {
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)} ${formatValue(field)}`).join(' ')}}`;
 }
 
-/** A function, so that commands which print no value do not pay for the classes of Unicode. */
+/** The pattern is inside a function, so that a command which prints no value never compiles its Unicode classes. */
 const isPlainWord = (text: string): boolean => /^[\p{L}\p{N}_./-]+$/u.test(text);
 
 /**
