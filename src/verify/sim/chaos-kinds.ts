@@ -1,4 +1,11 @@
-/** The faults that can happen in every mode. */
+/**
+ * The faults that the simulator can inject in every mode. The less obvious ones:
+ * - `refuse`: a partition, cut or isolation that resets connections instead of holding their messages.
+ * - `commit-*`: the next commit fails with nothing (`fails`), a part (`torn`) or everything (`unknown`) on disk.
+ * - `disk-full`: only the next write fails. `limit`: a node serves only some requests a second.
+ * - `lose-unsynced`: a power failure undoes commits. `restore`: a disk goes back to an older copy.
+ * - `reset`: the connections of one lane from one node to another are reset.
+ */
 export const chaosKinds = [
   'partition',
   'cut',
@@ -28,7 +35,7 @@ export function isChaosKind(kind: string): kind is ChaosKind {
   return (chaosKinds as readonly string[]).includes(kind);
 }
 
-/** These faults change or slow down the whole rest of a run, so a seed has each of them a quarter as often as others. */
+/** These faults change or slow down the rest of a run, so a seed has each of them a quarter as often as others. */
 export const rareKinds: readonly ChaosKind[] = [
   'wipe',
   'disk-stays-full',

@@ -20,7 +20,7 @@ interface Waiting {
   readonly lane: Lane | null;
   /** The time of the arrival. */
   readonly at: number;
-  /** True if it arrived before a long pause ended. No timer may fire while such an input waits. */
+  /** True if it was waiting when the node resumed from a long pause. No timer may fire until a turn has taken it. */
   marked?: boolean;
 }
 
@@ -63,7 +63,7 @@ export class SimInbox {
     this.#waiting = [];
   }
 
-  /** Called when a long pause ends. */
+  /** Called when the node resumes from a long pause. Marks all waiting inputs, which must come before any timer. */
   mark(): void {
     for (const waiting of this.#waiting) waiting.marked = true;
   }
@@ -81,7 +81,7 @@ export class SimInbox {
     return this.#waiting.some(({ arrival }) => mayTake(arrival));
   }
 
-  /** Takes at most `size` inputs that `mayTake` allows, and calls `onTake` for each. `all`: it has left none of them. */
+  /** Takes at most `size` inputs that `mayTake` allows, and calls `onTake` for each. `all`: no such input is left. */
   take(
     size: number,
     mayTake: (arrival: Arrival) => boolean,

@@ -2,9 +2,10 @@
  * The simulated network between nodes. Like real nodes, it uses one connection for each sender, receiver and lane
  * (`ctl`, `log`, `bulk`). A connection keeps the order of its messages, but lanes overtake each other.
  *
- * A message passes `send`, `#put` (random loss, duplicates and reordering), `#carry` (latency), `#atProxy` (faults) and
- * `#atReceiver`. Example: under `cut n1:n2`, the messages of n1 are held at the proxy, and arrive in order after the
- * heal. If their connection is reset before that, they are lost, and n1 connects again after a backoff.
+ * As in a real cluster, each connection goes through a proxy that applies the faults. A message (a *frame*) passes
+ * `send`, `#put` (random loss, duplicates and reordering), `#carry` (latency), `#atProxy` (faults) and `#atReceiver`.
+ * Example: under `cut n1:n2`, the messages of n1 are held at the proxy, and arrive in order after the heal. If their
+ * connection is reset before that, they are lost, and n1 connects again after a backoff.
  */
 import type { Rng } from '../../lib/rng.ts';
 import type { Flow } from '../../faults/fault.ts';
@@ -263,7 +264,7 @@ export class Network {
     this.#hooks.arrive(to, sender, message, lane);
   }
 
-  /** A receiver ignores an older process of a sender once it has heard a newer one, and likewise an older connection. */
+  /** Once a receiver has heard a newer process or connection of a sender, it ignores the older ones. */
   #accepts(connection: SimConnection): boolean {
     const { sender, to, lane, dial } = connection;
     const key = `${to}<${sender.node}`;

@@ -56,7 +56,8 @@ export function drawConditions<A extends string>(rng: Rng, nodes: readonly NodeI
 
 /** Draws the options of clients. `drawHabits` draws those that only the clients of this mode have. */
 export function drawWorkload<H extends object>(rng: Rng, drawHabits: (rng: Rng) => H): WorkloadOptions & H {
-  // Large values fill a follower's window by bytes. Such a seed costs thirty times as much as others, so few have them.
+  // Large values reach the limit on the bytes that a leader may have unacknowledged for a follower (flow control). Such
+  // a seed takes thirty times as long as others, so few have them.
   const bulky = rng.chance(0.05);
   return {
     clients: rng.pick([1, 3, 6]),

@@ -15,14 +15,14 @@ export type SimProgress =
   | { readonly type: 'begin'; readonly seed: number; readonly options: SimOptions }
   | { readonly type: 'end'; readonly report: SimReport };
 
-/** Runs `jobs` seeds at a time. A seed's `begin` comes after the `end` of all earlier ones. `workerUrl` is for tests. */
+/** Runs `jobs` seeds at a time. A seed's `begin` follows the `end` of all earlier ones. `workerUrl` is for tests. */
 export async function* runSeeds(
   request: SimRequest,
   jobs: number,
   workerUrl: URL = defaultWorkerUrl(),
 ): AsyncGenerator<SimProgress> {
   const seeds = request.seeds ?? 1;
-  // With many nodes or steps, one seed would keep signals from the main thread for minutes.
+  // With many nodes or steps, even one seed needs a worker. In the main thread it would delay Ctrl-C for minutes.
   const mayBeLong = request.nodes !== undefined || request.steps !== undefined;
   const pool =
     (jobs > 1 && seeds > 1) || mayBeLong ? new Pool(request, Math.min(jobs, seeds), workerUrl) : null;

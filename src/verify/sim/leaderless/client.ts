@@ -18,13 +18,16 @@ import type { Layouts } from './layouts.ts';
 export interface LeaderlessHabits {
   /** Clients whose writes carry (client, seq); only they repeat a write of unknown outcome. */
   readonly identified: number;
-  /** Clients that send the newest context (version vector) that they got for a key. A Redis client does neither. */
+  /**
+   * Clients that send the newest context (version vector) that they got for a key. A Redis client is neither identified
+   * nor remembering.
+   */
   readonly remembering: number;
   /** Requests that say how many replicas must take part. */
   readonly levels: number;
-  /** Reads of named replicas. */
+  /** Reads that name the replicas which must reply. */
   readonly named: number;
-  /** The keys are in at most this many partitions. With few, the clock of a partition is about several keys. */
+  /** No share: the keys are in at most this many partitions. With few, keys share a partition's version vector. */
   readonly partitions: number;
   /** Writes that delete their key. */
   readonly deleting: number;

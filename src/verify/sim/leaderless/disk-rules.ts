@@ -146,8 +146,8 @@ export class DiskRules {
   #checkNewestStays(update: KeyUpdate): void {
     const { node, key, after } = update;
     for (const version of this.#listMissing(update)) {
-      // An actor with a term above 0 may have written without keeping a copy. It then did not know its earlier writes,
-      // so its clock entry says nothing about them.
+      // The writer of a version (its actor) is a disk in some term. Above term 0, it may have written without keeping a
+      // copy. It then did not know its earlier writes, so its clock entry says nothing about them.
       if (termOfActor(version.actor) > 0 && !has(update.before, version)) continue;
       must(
         after.siblings.length === 1 && isNewer(after.siblings[0]!, version),

@@ -104,7 +104,7 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   /** The work that is left for anti-entropy, or null. */
   findUnrepaired(): string | null {
     const { newest, number, settings } = this.layouts;
-    // Tombstones must go only in a run without a lost disk and without a change of the nodes.
+    // Tombstones are required to be gone only if no disk was lost, and no node was added or removed.
     const expectsCollection = collectsByClock(settings) && !this.#disks.hasLostDisk && number === 1;
     for (const key of this.#disks.keys.keys()) {
       const [first, ...others] = newest.placeKey(key).readers;
@@ -113,7 +113,8 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
 
       const stored = this.#disks.diskOf(first!).rows.get(key);
       if (!expectsCollection || stored?.row.live !== false) continue;
-      // Collection is required only for keys that natural replicas alone have written. In term 0, a node writes as one.
+      // Collection is required only if natural replicas alone have written the key. Each writer in a version vector
+      // (an actor) is a disk in some term, and in term 0 a disk writes only as a natural replica.
       const hasOnlyReplicaWrites = stored.versions.clock.every(([actor]) => termOfActor(actor) === 0);
       if (hasOnlyReplicaWrites) return `the tombstone of ${key} is still there`;
     }

@@ -1,10 +1,8 @@
 /**
- * Checks that leaderless reads and writes have the quorums that their clients asked for, also while nodes join and
- * leave.
+ * Checks that leaderless reads and writes have the quorums that their clients ask for, also while nodes join or leave.
  *
  * Example with n=3: a `quorum` write of x is acknowledged by n1 and n2. Both disks must have the write, and every later
- * `quorum` read must show it, because any two of the three nodes include n1 or n2. A read at the level `one` may miss
- * it.
+ * `quorum` read must show it, because any two of the three nodes include n1 or n2. A read at level `one` may miss it.
  *
  * A write is strict if only natural replicas of its key acknowledged it. A sloppy write also counts fallback nodes
  * (`standIns`), which hold a hint for a natural replica (`home`). No read is required to show a sloppy write.
@@ -119,7 +117,8 @@ export class QuorumRules {
     for (const [writeLevel, clock] of earlierWrites) {
       const levels = this.#parseLevels(writeLevel, level);
       if (!quorumsOverlap(levels)) continue;
-      // Keys may move without w - 1 of their replicas, which may be the only ones with a write of a lower level.
+      // When keys move to other nodes, the copying may leave out w - 1 of their old replicas. A write with a level
+      // below the cluster's w may have been only on those.
       if (layouts.number > 1 && levels.w < settings.w) continue;
       must(
         includesClock(shown, clock),

@@ -194,7 +194,10 @@ export class ReplyRules {
     if (isBlind && this.#hadPlainQuorum(open)) this.#checkBlindWrite(open, outcome);
   }
 
-  /** A client without a name and a context expects one value for each key. So its write must leave no old sibling. */
+  /**
+   * A client that sends neither its name nor a context, as a Redis client, expects one value for each key. So its write
+   * must replace each version that a read at the same time could not have missed.
+   */
   #checkBlindWrite({ key, request, disksAtStart, need }: OpenRequest, outcome: Reply): void {
     const { settings, known, layouts } = this.#facts;
     const readCount = request.level === undefined ? Math.max(settings.r, need) : need;
@@ -263,7 +266,7 @@ export class ReplyRules {
     return wasSteady && layout === this.#facts.layouts.number && !isRegional(level);
   }
 
-  /** The versions that no `count` of these replicas can all lack. A disk that was replaced since counts as empty. */
+  /** The versions that a read of any `count` of these replicas finds. A disk replaced since then counts as empty. */
   #findUnmissable(disksAtStart: OpenRequest['disksAtStart'], count: number): VersionVector {
     const { disks } = this.#facts;
     const clocks = disksAtStart.map(({ node, disk, clock }) =>

@@ -150,7 +150,7 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
     if (name === 'stamp-ignored') this.#entries.hasIgnoredStamp = true;
     if (name !== 'conflict') return;
 
-    // Two settings rule out conflicts, as long as no leader was replaced and no disk has lost writes.
+    // `detection=sync` and `avoid=home` rule out conflicts, unless a leader was replaced or a disk has lost writes.
     const { settings, hasReplacedLeader } = this.#operator;
     if (hasReplacedLeader || this.#hasLostWrites) return;
     // A policy that ignores causes also lists writes that lose against an earlier one.
@@ -168,7 +168,8 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
     receiver: NodeId,
     { place: sequence, changes }: ChangeBatch,
   ): void {
-    // Changes that loop, and those that a follower has salvaged, belong to no stream.
+    // Two kinds of batches have no sequence number, and are not checked: changes that circle with `loop-guard=off`, and
+    // those that a former leader resends after a failover.
     if (sequence === null) return;
     const [from, to] = [node.id, receiver].map((id) => this.#operator.settings.regions.regionOf(id));
     const allows = ({ edges, offline }: MultiLeaderSettings): boolean =>

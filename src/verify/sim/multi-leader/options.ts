@@ -17,12 +17,12 @@ export function drawRegionOptions(rng: Rng, nodes: readonly NodeId[]): SimOption
     ...conditions,
     regions: conditions.regions ?? drawNearRegions(rng.fork('near'), nodes),
     modeOptions: drawModeOptions(rng.fork('settings')),
-    // Each entry has all versions of its key twice, so smaller values already fill the windows.
+    // Each entry has all versions of its key twice, so smaller values already reach the limits of flow control.
     workload: { ...workload, valueChars: workload.valueChars[0] > 1 ? [1000, 12_000] : workload.valueChars },
   };
 }
 
-/** Without regions, each node is a leader and has no followers. So this mode draws regions more often than the others. */
+/** Without regions, each node is a leader and has no followers. So this mode draws regions more often than others. */
 function drawNearRegions(rng: Rng, nodes: readonly NodeId[]): Regions | null {
   if (rng.chance(0.65)) return null;
   const { names, of } = parseRegions('east,west,south', nodes, 0) as Dealt;
