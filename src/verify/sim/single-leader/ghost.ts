@@ -101,7 +101,8 @@ export class Ghost {
 
   /**
    * The nodes, except `leader`, that could truthfully have acknowledged the entry. That includes a disk that had it and
-   * was replaced, and one that has cut it under a later epoch. `counts` chooses the disks to look at.
+   * was replaced, and one that has cut it under a later epoch. `counts` chooses the disks to look at. `mustBeApplied`
+   * is for `ack=applied`: a present disk that has the entry counts only once it has applied it.
    */
   holders(
     entry: Entry,
@@ -147,8 +148,8 @@ export class Ghost {
   }
 
   /**
-   * Removes entries that are no longer in the log. They must be among the discarded ones, and only a later epoch may
-   * cut them.
+   * Removes from the mirror the entries that the real log has cut off its end. The disk must list each as discarded,
+   * and the leader of a later epoch must have begun without it.
    */
   #removeCutEntries(mirror: Mirror): void {
     const { log, local } = mirror.store;

@@ -11,7 +11,7 @@ import { must } from '../must.ts';
 import type { Ghost } from './ghost.ts';
 import type { JudgedTurn } from './judged-turn.ts';
 
-/** Defined here again, so that a wrong entry of a store is found. */
+/** Not imported from the stores, so that a store which logs the wrong kind of body breaks the rule. */
 const bodyKinds: Readonly<Record<SimulatedLogKind, BodyKind>> = {
   logical: 'rows',
   statement: 'operation',

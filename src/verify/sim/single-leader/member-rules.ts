@@ -18,7 +18,8 @@ export function checkMemberChanges(ghost: Ghost, { written, mirror }: JudgedTurn
     const earlier = mirror.entries.slice(0, entry.at.index - 1);
     const hasVoters = [before, after].every(({ settings }) => settings.failover === 'quorum');
 
-    // The first config after an operator's promotion may change any members, unless the promotion needed votes.
+    // The first config after an operator's promotion may change any number of members, unless the promotion needed
+    // votes. An `imposed` promotion asks for none.
     const previous = earlier.at(-1);
     const followsEpochStart =
       previous?.body.kind === 'epochStart' && written.some((other) => other.entry === previous);

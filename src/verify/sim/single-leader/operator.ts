@@ -73,7 +73,7 @@ interface Promoting {
   findParticipants(polled: readonly AnsweredNode[]): readonly AnsweredNode[];
   /** The nodes that replied to the last poll. */
   readonly polled: readonly AnsweredNode[];
-  /** The number of steps until the supervisor dies. */
+  /** The number of steps until the supervisor dies and leaves the promotion unfinished; infinite if it survives. */
   readonly stepsLeft: number;
   onEnd?(result: Promoted): void;
 }
@@ -124,9 +124,9 @@ export class SingleLeaderOperator extends Operator {
     this.#resizer.attend(this.#answering());
   }
 
-  /** Called after the heal. Does what the cluster cannot do by itself to converge. */
+  /** Called after all faults have ended. Does what the cluster cannot do by itself to converge. */
   override mend(): void {
-    // With the setting `catch`, a replica can have a second leader shut down even after the heal.
+    // Even without faults a node can go down: with the setting `catch`, one of two leaders is shut down.
     for (const { id, state } of this.#world.nodes.values()) if (state === 'down') this.#world.start(id);
     this.#resizer.attend(this.#answering());
     if (this.leaders().length === 0) this.#promoteIfNeeded();
@@ -288,7 +288,7 @@ export class SingleLeaderOperator extends Operator {
     const { epoch } = command;
     this.#world.note(`promote ${nodes.join()} as ${formatEpoch(epoch)}${force ? ', by force' : ''}`);
     // A node with a full disk cannot store its promise to reject the old leader. While the votes are on their way, it
-    // may get room again and take more entries. So it does not count as a participant.
+    // may get room again and take more entries from that leader. So under quorum failover it is no participant.
     const keepsItsPromise = ({ id, status }: AnsweredNode): boolean =>
       status.settings['failover'] !== 'quorum' || this.#world.nodes.get(id)?.conditions.diskFull !== true;
     const answering = findParticipants(polled)
@@ -392,7 +392,7 @@ function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions | null 
   return null;
 }
 
-/** A failover can bring back a `sync` rule that needs a removed node. The leader then accepts no other change first. */
+/** A failover can bring back a `sync` that needs a removed node. The leader then refuses other changes. */
 function needsMissingNode(
   { settings, membership }: AnsweredNode['status'],
   nodes: readonly AnsweredNode[],

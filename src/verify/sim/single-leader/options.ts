@@ -23,8 +23,8 @@ export interface SingleLeaderSimOptions extends SimOptions {
 }
 
 /**
- * After these actions the rules can often demand less, such as no longer that all writes survive. Half of the seeds
- * omit them.
+ * These actions can void a guarantee for the rest of a run, such as that all acknowledged writes survive. Half of the
+ * seeds omit them, so that the strong rules stay in force.
  */
 const weakeningActions: readonly string[] = ['set', 'set-failover', 'promote-forced'];
 
@@ -67,6 +67,7 @@ export function describeSingleLeaderOptions({
   ];
 }
 
+/** Each number is the share of clients that have the habit. */
 function drawHabits(rng: Rng): ClientHabits {
   return {
     identified: rng.pick([0, 0.5, 1]),

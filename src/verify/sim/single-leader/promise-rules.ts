@@ -15,7 +15,7 @@ import type { Ghost } from './ghost.ts';
 import type { JudgedTurn, ServedRequest } from './judged-turn.ts';
 import type { Mirror } from './mirror.ts';
 
-/** An entry whose write was acknowledged, or that a read showed which may show only replicated entries. */
+/** An entry whose write was acknowledged, or that a read has shown under settings that hide unreplicated entries. */
 interface Confirmed {
   readonly entry: Entry;
   /** The epoch of the node that replied. */
@@ -27,8 +27,8 @@ interface Confirmed {
 
 export class PromiseRules {
   /**
-   * `lost writes`: the final log lacks an acknowledged write. `split brain`: a leader acknowledged a write that a
-   * successor had begun without.
+   * `lost writes`: the final log lacks an acknowledged write. `split brain`: a leader acknowledged a write although a
+   * later epoch had already begun without it.
    */
   readonly anomalies = new Set<'lost writes' | 'split brain'>();
   /** The positions of the writes that the leader of their own epoch acknowledged. */

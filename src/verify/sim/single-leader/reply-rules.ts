@@ -42,7 +42,7 @@ interface OpenRequest {
 
 /** The requests of one process, and the highest epoch that a message or a client has told it. */
 interface Process {
-  /** Identifies the process together with `boot`, because each disk of a node counts its boots from 1. */
+  /** `boot` alone cannot identify the process, because each disk of a node counts its boots from 1. */
   readonly disk: DiskId;
   readonly boot: number;
   learned: Epoch | null;
@@ -53,10 +53,12 @@ interface Process {
   readonly countedIds: Set<RequestId>;
 }
 
-/** How often nodes took a write with this value, how often they refused it, and whether any log has it. */
+/** The attempts of one write, which its client may have retried. */
 interface Tries {
+  /** How many of them a node has taken as input. */
   stepped: number;
   refused: number;
+  /** Some log has had the write. */
   logged: boolean;
 }
 
@@ -75,13 +77,13 @@ export class ReplyRules {
     ghost.onEntry.push((entry, mirror) => this.#checkNotRefused(entry, mirror));
   }
 
-  /** Must be called before the ghost reads the changes of the turn. */
+  /** Counts the turn's requests as tries. Call it before `Ghost.sync`, which checks each new entry against them. */
   stepped(turn: Turn): void {
     const process = this.#processOf(turn.node);
     for (const input of turn.inputs) this.#countTry(process, input);
   }
 
-  /** Must be called after the ghost has read the changes of the turn. */
+  /** Checks the turn's replies, and the requests that still wait. Call it after `Ghost.sync` has read the disk. */
   replied(turn: JudgedTurn): void {
     const process = this.#processOf(turn.node);
     for (const input of turn.inputs) this.#noteInput(process, input, turn);
@@ -246,7 +248,10 @@ export class ReplyRules {
   }
 }
 
-/** The epoch in an input, if the settings fence a leader of a lower epoch with it: that leader must stop acknowledging. */
+/**
+ * The epoch that an input carries, if it obliges a leader of a lower epoch to stop acknowledging writes. With
+ * `fencing=on` any request or message does so, and with `catch=older` only a heartbeat.
+ */
 function findFence(input: Input, { configs }: JudgedTurn): Epoch | null {
   const fences = configs.every(({ settings }) => settings.fencing === 'on');
   if (input.type === 'request') return fences ? (input.request.epochSeen ?? null) : null;
@@ -294,6 +299,7 @@ function checkSessionReply(mirror: Mirror, { after }: Request, { at }: Ok): void
   });
 }
 
+/** `write-lost` says that a position which the client has seen is gone. A log that only lags must not say so. */
 function checkSessionRefusal(
   mirror: Mirror,
   { after }: Request,
@@ -310,14 +316,17 @@ function checkSessionRefusal(
   });
 }
 
-/** Checks a request that is still open after a turn. The status is that of the node after this turn. */
+/**
+ * A session's read must not wait any longer once the node has applied all that its client has seen. The request is
+ * still open after a turn, and the status is that of the node after this turn.
+ */
 function checkSessionWait(
   mirror: Mirror,
   { stopped, rewinding, holding, role, settings }: SingleLeaderStatus,
   { op, after }: Request,
 ): void {
   if (after === undefined || isWrite(op) || stopped !== null || rewinding || holding) return;
-  // The read may wait behind a write that waits for a copy.
+  // With `snapshot=locking`, writes wait while the leader copies its data, and the read may be queued behind one.
   if (role === 'leader' && settings['snapshot'] === 'locking') return;
   const containsAll = after.every((seen) => mirror.at(seen) !== null && seen.index <= mirror.appliedIndex);
   must(!containsAll, 'a read waits no longer than until the log contains what it is to be after', {

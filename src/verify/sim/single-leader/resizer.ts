@@ -32,8 +32,8 @@ export class Resizer {
   }
 
   /**
-   * Called regularly. Deletes a node once an established leader has removed it, or else cancels the removal after 3
-   * s.
+   * Called regularly. Deletes a leaving node once the leader no longer lists it and is `established`: under quorum
+   * failover, a majority has its members. A removal that takes longer than `removeWithinMs` is cancelled.
    */
   attend(answering: readonly AnsweredNode[]): void {
     const leader = currentLeader(answering)?.status;

@@ -3,8 +3,8 @@
  * it has seen, and sends them with its requests as `after`. Any node may serve it, once its log contains these
  * positions.
  *
- * Three in ten requests go without guarantees. So the client can see writes of a later epoch before it learns that some
- * writes of an earlier epoch are lost.
+ * Three in ten requests are sent without `after`, so that the client can come to know positions of a later epoch before
+ * it learns that some writes of an earlier epoch are lost.
  */
 import type { Rng } from '../../../lib/rng.ts';
 import type { Position } from '../../../replication/log/position.ts';

@@ -45,7 +45,10 @@ export class SurvivalRule {
     ghost.onEntry.push((entry, mirror) => this.#checkNewLeader(entry, mirror));
   }
 
-  /** If a later leader has already begun without the write, no disk with the write may have taken part in its promotion. */
+  /**
+   * Records an acknowledged write, and checks a late one: if a later leader has already begun without it, then no disk
+   * that has had the write may have taken part in that leader's promotion.
+   */
   onAcknowledged(entry: Entry): void {
     this.acknowledged.set(formatPosition(entry.at), entry);
 
@@ -75,9 +78,9 @@ export class SurvivalRule {
   }
 
   /**
-   * True for a write of a node that took over by itself, if the leader of `epoch` never followed that node. A node that
-   * is cut off can do so in the middle of a promotion. `promise-rules.ts` checks such writes against the failover
-   * setting.
+   * True for a write of a node that made itself leader without an operator, if the leader of `epoch` has no entry of
+   * that node's epoch. A node that is cut off can make itself leader in the middle of a promotion. Such writes are
+   * exempt here, and `promise-rules.ts` checks them against the failover setting.
    */
   #isFromRivalLeader({ at }: Entry, epoch: Epoch): boolean {
     if (!this.#automatic.has(formatEpoch(at.epoch))) return false;
