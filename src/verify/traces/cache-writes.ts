@@ -9,7 +9,7 @@ import { CacheKeys } from '../datasets/cache-keys.ts';
 import type { RunFacts } from './compare-before.ts';
 import { findUseSurplus, onlyErases, type TrapSite } from './traced-run.ts';
 
-/** Whether the commit of a site is harmless in this sense: a fill of absent keys, or an invalidation that the run has added. */
+/** Whether the site's commit fills cache keys that are absent, or is an invalidation that the trapped run has added. */
 export function isOptionalWrite(site: TrapSite, { cache: patterns, start }: RunFacts): boolean {
   const cache = new CacheKeys(patterns);
   const { run, commit } = site.clean[0];

@@ -21,7 +21,10 @@ export interface Deviation extends TrapSite {
 /** The uses of one statement in the run, and in the two clean runs. */
 type Uses = readonly [readonly RunPosition[], readonly RunPosition[], readonly RunPosition[]];
 
-/** `trapAt`: the index of the step of the fault. `picked`: the steps whose values differ in a way that no earlier use did. */
+/**
+ * Lists the changed uses of one statement after the fault, which is the step `trapAt`. `picked` has the indexes of the
+ * steps whose values differ from the clean runs in a way that no earlier use did (see `ValueChanges`).
+ */
 export function listChangedUses(
   traced: Uses,
   trapAt: number,
@@ -50,7 +53,10 @@ export function listChangedUses(
   return deviations;
 }
 
-/** The first use that lacks a value which the clean runs have written more often. `listSteady` leaves out new ids. */
+/**
+ * The first use that lacks a value of its `twin` (the same use in the first clean run), if the whole run has written
+ * that value less often too. So another order of uses is no change. `listSteady` leaves out ids that may be new.
+ */
 function findWrongUse(
   sites: readonly TrapSite[],
   all: Uses,

@@ -34,12 +34,13 @@ export interface RunFacts {
   readonly randomFields?: readonly RandomField[] | undefined;
 }
 
-/** So many tests of a suite show nearly each column that its factories fill at random. */
+/** The number of tests in which to look for random columns. That many show nearly all that a suite fills at random. */
 const testsToLearnFrom = 12;
 
 /**
- * Compares only the tables or keys of the site's statement, because another worker may be in the middle of its test.
- * Null if a run has no snapshot of them. `isBlind`: the comparison sees nothing that the clean runs have changed.
+ * Compares the trapped run with the clean runs, by their snapshots from just before the erasure `pair`. It covers only
+ * the tables or keys of the site's statement, because a parallel test worker may be in the middle of another test. Null
+ * if a run has no snapshot of them. `isBlind`: the comparison sees nothing that the clean runs have changed.
  */
 export function compareBefore(
   site: TrapSite,
@@ -134,7 +135,7 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
   return compareBefore(site, pair, { ...facts, ignore: [...facts.ignore, ...randomColumns] });
 }
 
-/** Compares the two clean runs before each of the next `max` erasures of a statement's tables. */
+/** Learns what is random: it compares the two clean runs before each of the next `max` erasures of a site's tables. */
 export function learnBeforeErasures(
   { clean }: TrapSite,
   { start, ignore }: RunFacts,
@@ -156,7 +157,10 @@ export function learnBeforeErasures(
   });
 }
 
-/** A snapshot reads only what its run has written, but another run may have written more. This adds the rest from the start. */
+/**
+ * A snapshot has only the tables and keys that its run has written, and another run may have written others. So this
+ * adds the unwritten ones, as they were at the `start`.
+ */
 function completeSnapshot({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
   if (before === undefined) return undefined;
   const written = new WrittenTables(

@@ -31,10 +31,11 @@ export function isEraserConcurrent(site: TrapSite, eraser: Commit): boolean {
   if ([trapped, ...clean].some((commits) => isOvertakenWhileHeld(commits, eraser))) return true;
   if (differInPhases(clean, eraser)) return true;
 
+  // The trapped run can be compared with a clean run only if both have the same commits, so a retry must be left out.
   const retry = findUseSurplus(site) > 0 ? findExactRetry(site) : undefined;
   if (retry === undefined) return differInPhases([trapped, clean[0]!], eraser);
 
-  // Leave out one of the two attempts. Either may be the one that a delete has overtaken.
+  // Either of the two attempts may be the one that a delete has overtaken. The first is the step before the trap.
   return [site.trapped.at - 1, retry.at].some((attemptAt) => {
     const withoutAttempt = trapped.filter(({ at }) => at !== attemptAt);
     return differInPhases([withoutAttempt, clean[0]!], eraser);
@@ -72,10 +73,11 @@ export function hasSameWrites(site: TrapSite): boolean {
   const surplus = findUseSurplus(site);
   if (surplus === 0)
     return listPositions(run, 'commit').some(
-      (one) => one.at >= at - 1 && nameCommitValues(one.commit) === nameCommitValues(commit),
+      (use) => use.at >= at - 1 && nameCommitValues(use.commit) === nameCommitValues(commit),
     );
 
-  // Redis counts a repeated SADD as a commit. In SQL, a trigger could make a repeated UPDATE act twice.
+  // A repeat is harmless if it empties whole tables, or only sets Redis keys, as SADD does. An UPDATE in SQL does not
+  // count, because a trigger could make it act twice.
   const isIdempotent =
     (onlyErases(commit) && !isNarrowEraser(commit)) ||
     commit.writes?.every(({ kind, keys }) => kind === 'set' && keys !== undefined);
@@ -85,7 +87,7 @@ export function hasSameWrites(site: TrapSite): boolean {
 /** The commits of the whole run on the tables of this one. */
 function listCommitsOnTables({ run, commit }: RunPosition): readonly RunPosition[] {
   const tables = new WrittenTables([commit]);
-  return listPositions(run, 'commit').filter((one) => tables.overlaps(one.commit));
+  return listPositions(run, 'commit').filter((position) => tables.overlaps(position.commit));
 }
 
 /** Whether a write has committed after the eraser was sent, and before the eraser committed. */

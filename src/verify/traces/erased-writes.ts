@@ -77,7 +77,8 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
 
   const reported = new Set(judged.flatMap(({ places = [] }) => places));
   const wouldPass = judged.every(({ verdict }) => verdict === 'equal');
-  // A phase is all that one commit of a fixture removes. It is reported only if the single statements have not shown it.
+  // A phase has all writes that one commit of a fixture removes. Its result is kept if it names a place that the single
+  // statements have not reported, or, if it names no places, when they have found nothing.
   const ofPhases = judgePhases(site, facts).filter(
     ({ places }) => places?.some((location) => !reported.has(location)) ?? wouldPass,
   );
@@ -92,7 +93,7 @@ export function findErasedSplit(site: TrapSite, facts: RunFacts): SplitValue | u
   return split && { ...split, details: [describeSnapshot(pair.trapped.commit), ...split.details] };
 }
 
-/** A commit that differs has written to a field that no comparison can check. */
+/** Reports a deviating commit that writes a random or expiring field, because comparisons mask such fields. */
 function judgeMaskedWrite(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const places = listMaskedWrites(site, facts);
   if (places.length === 0) return null;
@@ -109,6 +110,7 @@ function reportUnproven(eraser: Commit, { differences, places, needsStrict }: Co
   return { verdict: needsStrict ? 'differs' : 'erased', details, places, needsStrict: true };
 }
 
+/** Compares the data at the end of each phase, and reports the deletes that keep phases from being matched. */
 function judgePhases(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
   const isWanted = (commit: Commit): boolean => !isCommitIgnored(commit, facts.ignore);
   const unpaired = listUnpairedDeletes(site)
@@ -171,20 +173,24 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   return { ...unproven, details: [describeHiding(hiding), describeDeviation(site)] };
 }
 
-/** The next erasure, apart from those with which a program cleans up after its error. */
+/** The next erasure that looks like a fixture's: it follows a listing of all rows, or the clean run sends it too. */
 function findFixture({ trapped, clean: [clean] }: TrapSite): Commit | undefined {
   const usual = collectPatterns(clean.run);
   return listErasures(trapped).find(({ commit }) => commit.followsListing ?? usual.has(commit.pattern))
     ?.commit;
 }
 
+/** Whether `--ignore` covers all tables or keys that the commit writes. */
 export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readonly string[]): boolean {
   const ignore = new IgnoreList(ignored);
   const names = tables.length > 0 ? tables : writes.flatMap(({ keys = [] }) => keys);
   return names.length > 0 && names.every((name) => ignore.covers(name, tables.length > 0));
 }
 
-/** A fixture may delete the rows of a lost DELETE. It makes no commit for them in a clean run, so there is no snapshot to compare. */
+/**
+ * Reports a lost DELETE that a successful run has not retried, because a fixture may have removed the leftover rows. In
+ * a clean run that fixture finds no rows and makes no commit, so there is no erasure before which to compare the data.
+ */
 function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): ErasedWrite | null {
   const { commit } = site.trapped;
   const next = hasSucceeded && effect === 'lose-request' && onlyErases(commit) ? findUsualNext(site) : null;
@@ -220,14 +226,18 @@ function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
     repeats ? describeSurplus(commit, true) : 'the run made other writes than the clean runs',
     `concurrent requests kept replab from comparing the data before: ${shortenStatement(eraser.statement, 60)}`,
   ];
-  // A worker that copes with a duplicate makes further commits for it.
+  // A repeat speaks for a bug only if no other statement has another count: a worker that copes with a duplicate makes
+  // further commits for it.
   const isEvident = repeats
     ? isCumulative(commit) && counted.ownWork !== 'likely' && tallySurplus(site, nameCommitGroup).length === 1
     : counted.isEvident;
   return { verdict: 'erased', details, needsStrict: !isEvident || facts.start === undefined };
 }
 
-/** `repeats` and `lacks`: the statement has committed more or less often. `isEvident`: those counts alone speak for a bug. */
+/**
+ * Gives the verdict from the snapshots before the erasure, together with the counts. `repeats` and `lacks`: the
+ * statement has committed more or less often than in the clean runs. `isEvident`: that alone speaks for a bug.
+ */
 function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts): ErasedWrite | null {
   const { pair, repeats, lacks, ownWork, isEvident } = counted;
   const { commit } = site.trapped;
@@ -235,7 +245,8 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   const needsStrict = !isEvident || facts.start === undefined;
   const compared = pair && compareBefore(site, pair, facts);
 
-  // If the run also lacks the erasure of the lost rows, then the equal data are those before the erasure of another request.
+  // A run that has lost a write may also lack the delete of its rows. The erasure in `pair` then belongs to another
+  // request, and equal data before it prove nothing.
   const lacksEraser = (): boolean =>
     tallySurplus(site, nameCommitGroup).some(
       (group) => group.surplus < 0 && group.commit.pattern === counted.eraser.pattern,

@@ -13,8 +13,9 @@ import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { weighConsumption, weighInvalidation, type OwnWork } from './own-work.ts';
 import { countUses, findUseSurplus, isCumulative, type RunPosition, type TrapSite } from './traced-run.ts';
 
-/** All that the traces tell without the data. */
+/** What the traces alone tell about a statement and the erasure of its rows, before any snapshots are compared. */
 export interface ErasureCounts {
+  /** The commit that erases, as the first clean run has it. */
   readonly eraser: Commit;
   /** Null if the run has no erasure that fits one of the clean runs. */
   readonly pair: ErasureSite | null;
@@ -60,7 +61,8 @@ export function countAtErasure(
       : weighInvalidation(site.clean[0], erasure);
   const ownWork = hasSucceeded ? work : 'no';
 
-  // A script may write nothing, and a run with more erasures may have cleaned up its duplicate.
+  // A missing script or procedure (`isOpaque`) proves nothing, because it may write nothing. Neither does a repeat in a
+  // run with extra erasures, which may have cleaned up its duplicate.
   const isLackEvident = !commit.isOpaque;
   const isRepeatEvident = repeats && isCumulative(commit) && found.length <= first.length;
   const isEvident = ownWork !== 'likely' && (lacks ? isLackEvident : isRepeatEvident);
@@ -73,7 +75,11 @@ function endAsErasure(position: RunPosition, { commit }: Erasure, before: Datase
   return { run, at: run.steps.length, commit, uses: countUses(position), lastUseAt: at, before };
 }
 
-/** Leaves out the erasures with which a program cleans up after the error, or starts over. */
+/**
+ * If the trapped run has extra erasures, this leaves out those with which a program cleans up after the error: the
+ * statements that the clean run lacks. It also drops the earliest of the rest, as after a restart of the work, unless
+ * the write was repeated before the first of them.
+ */
 function keepUsualErasures(found: readonly Erasure[], clean: readonly Erasure[]): readonly Erasure[] {
   if (found.length <= clean.length) return found;
   const usual = found.filter(({ commit }) =>

@@ -50,8 +50,9 @@ export function listErasures({ run, at: from, commit: write }: RunPosition): rea
 
     const erases = !isUse && at > from && erasesFrom(step, tables);
     if (erases && hasDataToErase) {
-      // The plan of snapshots may be wrong. A snapshot counts only if it follows the last commit on these tables, and
-      // the erasure had not begun: another connection may have caused a snapshot while the erasure ran.
+      // Snapshots were planned while the program ran, so one may have come at the wrong moment. It counts only if it
+      // follows the last commit on these tables, and the erasure had not begun: another connection may have caused a
+      // snapshot while the erasure ran.
       const begunAt = Math.min(at, step.releasedAt ?? at);
       const snapshot = run.snapshots.find((taken) => taken.at > lastChangeAt && taken.at <= begunAt);
       erasures.push({ run, at, commit, uses, lastUseAt, before: snapshot?.data });

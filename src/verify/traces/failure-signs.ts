@@ -118,9 +118,10 @@ export function hasSwappedWorkers(site: TrapSite): boolean {
 /** How far a failed run has come, compared with the clean runs. */
 export interface RunExtent {
   readonly hasWritten: boolean;
+  /** It has as many commits as a clean run, and no statement has committed less often. */
   readonly hasAllCommits: boolean;
   readonly hasMoreCommits: boolean;
-  /** The data at the end say nothing about the moment of the failure. */
+  /** The final data may not show the state at the failure: the run has changed the schema, or overwritten or erased. */
   readonly hidesData: boolean;
 }
 
@@ -132,7 +133,7 @@ export function measureExtent(site: TrapMoment, cache: CacheKeys = new CacheKeys
     listPositions(counted, 'schema').length;
   const hasSchema = listPositions(run, 'schema').length > 0;
   const usual = collectPatterns(site.clean[0].run);
-  // A fill counts as work, because its value may be one that the database never got.
+  // Invalidations of the cache are left out. A write that fills it counts: the database may never have got its value.
   const work = listPositions(run, 'commit').filter(
     ({ commit }) => !(cache.hasCommit(commit) && onlyErases(commit)),
   );
@@ -160,8 +161,9 @@ export function measureExtent(site: TrapMoment, cache: CacheKeys = new CacheKeys
 }
 
 /**
- * Whether the `failed` run has taken a lock that each run takes, and the `rerun` after it has not got past that lock.
- * `control` is a run of the program after a successful one.
+ * Whether a lock that the `failed` run has left may be what stops the `rerun`. `control` is a run after a successful
+ * one, which skips the work that happens only once. What it still commits is taken for the lock. The failed run must
+ * have committed such a statement, and the rerun must have sent no write that the control run lacks.
  */
 export function stopsAtLock(failed: RunStatements, rerun: RunStatements, control: RunStatements): boolean {
   const taken = new Set(control.commits.map(({ pattern }) => pattern));
@@ -172,7 +174,7 @@ export function stopsAtLock(failed: RunStatements, rerun: RunStatements, control
   );
 }
 
-/** The run has reached a change of the schema that a finished program skips. */
+/** The run has sent a change of the schema that `control`, a run after a successful one, skips. */
 export function reachesMigration(run: RunStatements, control: RunStatements): boolean {
   const usual = collectPatterns(control);
   return listSent(run).some(({ kind, pattern }) => kind === 'schema' && !usual.has(pattern));

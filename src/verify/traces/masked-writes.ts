@@ -36,7 +36,8 @@ export function listMaskedWrites(site: Deviation, facts: RunFacts): readonly str
   const isTrapped = listPositions(site.trapped.run, 'trap')[0]!.commit === site.trapped.commit;
   const isRecomputed = surplus > 0 && hasRecomputed(site);
   const mayBeWrong = (part: Commit, write: TracedStatement, { field, isNumeric }: RandomField): boolean => {
-    // A lost INSERT or script may have replaced any value. If another script is missing, that is mostly an idle poll.
+    // An INSERT or a script names no columns, so if the trap has lost it, any field may be wrong. That does not hold
+    // for other missing commits: a missing script is mostly the poll of an idle worker.
     if (surplus < 0 && isTrapped && write.assigned.length === 0) return write.kind !== 'erase';
     if (isNumeric && hasOpaqueWrite(part)) return true;
     const oldValueUse = findOldValueUse(write, field.toLowerCase());

@@ -25,7 +25,7 @@ export interface StandIn {
   readonly effect: TrapEffect;
 }
 
-/** Null if the run has the commits of the clean run, or if that has none. */
+/** Inserts the stand-in trap into a copy of the run. Null if no commit differs, or if a clean run has no commits. */
 export function locateStandIn(run: TracedRun, clean: readonly [TracedRun, TracedRun]): StandIn | null {
   if (clean.some(({ commits }) => commits.length === 0)) return null;
   const positions = listPositions(run, 'commit');

@@ -24,7 +24,10 @@ import {
   type TrapSite,
 } from './traced-run.ts';
 
-/** The commit of the clean run that may hide the surplus of the site's statement. Undefined if there is none. */
+/**
+ * The commit of the clean run that may hide the surplus of the site's statement. Undefined if there is none. The
+ * statement's commit is split into one part for each table, and `isWanted` chooses among these parts.
+ */
 export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolean): Commit | undefined {
   const [clean] = site.clean;
   const surplus = findUseSurplus(site);
@@ -40,7 +43,7 @@ export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolea
     .find((later) => later !== undefined);
 }
 
-/** The same for a statement that the run has added, skipped, or sent with other values. */
+/** The later commit that may hide a statement which the run has added, skipped, or sent with other values. */
 export function findHidingOfDeviation(position: RunPosition, surplus: number): Commit | undefined {
   const { run, at, commit } = position;
   if (surplus <= 0) return findHidingCommit(position, commit, surplus);
@@ -50,7 +53,8 @@ export function findHidingOfDeviation(position: RunPosition, surplus: number): C
   // A program that starts over only repeats what it did before the trap.
   const hiding = firstUse.at < at ? undefined : findHidingCommit(firstUse, commit, surplus);
 
-  // A queue releases the job of a lost claim, and claims it again.
+  // If the trap hit the claim of a job (SKIP LOCKED), a correct queue releases the job and claims it again. The release
+  // is then the added statement, and the new claim only seems to hide it.
   const { pattern, writes = [] } = listPositions(run, 'trap')[0]!.commit;
   const isClaim =
     !isCumulative(commit) &&

@@ -38,7 +38,10 @@ export function hasRecomputed(site: TrapSite): boolean {
   return findExactRetry(site) === undefined && listSent(run, at, retry?.at).some(mayReadData);
 }
 
-/** The columns that the trapped commit accumulates with a statement that has committed more often than in the clean runs. */
+/**
+ * Lists the columns that a repeat has moved by an extra *step*: `n`, with the amount 20, if the trapped commit has
+ * `SET n = n - 20`, and that statement has committed more often than in the clean runs.
+ */
 export function listRepeatedSteps({ trapped, clean }: TrapSite): readonly RepeatedStep[] {
   const isRepeated = (has: (commit: Commit) => boolean | undefined): boolean => {
     const usual = clean.map(({ run }) => run.commits.filter(has).length);
@@ -56,7 +59,7 @@ export function listRepeatedSteps({ trapped, clean }: TrapSite): readonly Repeat
     if (columns.length === 0) continue;
     if (!isRepeated((commit) => commit.writes?.some((write) => write.pattern === pattern))) continue;
     for (const { column } of columns) {
-      // A loop of `n = n + 1` moves a counter of generations by more than 1.
+      // A correct program may raise a version with `n = n + 1` in each attempt, and in a loop by more than 1 in all.
       if (addsOnlyOne(spelledWrites, column)) continue;
       steps.push({ tables, column, amounts: listAmounts(repeatedTexts, column) });
     }

@@ -6,8 +6,8 @@
  *
  * One snapshot serves all erasures up to the next write. It comes before the statement, and not before its commit,
  * because TRUNCATE locks its table. A clean run gets a snapshot at each such point. A trapped run gets only the next
- * four after the trap, those that the fields below ask for, and one before and after the retry of a function, script or
- * trigger.
+ * four after the trap, further ones until the trapped write and writes with unusual values are erased, and one before
+ * and after the retry of a function, script or trigger.
  */
 import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
@@ -46,7 +46,7 @@ export class SnapshotPlan {
   /** Commits with other values than in the clean runs get further snapshots too, until their rows are erased. */
   #changed: FollowedWrite[] = [];
 
-  /** Only a run with a trap gets the `clean` runs. */
+  /** `start`: the data before the run. `clean` is absent if this run is itself a clean run. */
   constructor(start: Dataset, clean?: readonly TracedRun[]) {
     this.start = start;
     this.#changes = new ValueChanges(clean ?? []);
@@ -73,7 +73,7 @@ export class SnapshotPlan {
     this.#mayLackWrite = true;
   }
 
-  /** All that the run has written so far; null if that is too much to read. */
+  /** Chooses the tables and keys that the run has written so far. Null if they have too many values to read. */
   chooseWritten(): DataChoice | null {
     const only: DataChoice = (name) => this.#written.mayHave(name);
     return countValues(this.start, only) <= limits.valuesPerSnapshot ? only : null;
@@ -115,8 +115,8 @@ export class SnapshotPlan {
   }
 
   /**
-   * Drops from `#changed` what this commit erases. Adds the commit if it has other values, and the clean run erases them
-   * later.
+   * Drops from `#changed` what this commit erases. Adds the commit if its values differ from the same commit in the
+   * clean run (its `twin`), and an erasure follows there.
    */
   #noteValues(commit: Commit): void {
     this.#changed = this.#changed.filter(

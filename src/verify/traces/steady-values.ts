@@ -30,6 +30,7 @@ interface ColumnFacts {
   readonly isOld: (column: string, value: string) => boolean;
 }
 
+/** Learns which columns hold ids and which words are random, and returns the lister for the site's three runs. */
 export function prepareSteadyValues(
   site: TrapSite,
   { start, end, ignore, isStandIn }: RunFacts,
@@ -37,8 +38,8 @@ export function prepareSteadyValues(
   const { trapped, clean } = site;
   const { run, commit: trappedCommit } = trapped;
 
-  // In SQL, any rollback can skip an id. In Redis, that takes a script, a counter, concurrent workers or a trap in the
-  // other store.
+  // In SQL, any rollback can skip an id. In Redis, ids shift only through a script, a counter, concurrent workers, or a
+  // trap in the program's other store (`isStandIn`).
   const mayShiftIds =
     isStandIn === true ||
     trappedCommit.tables.length > 0 ||

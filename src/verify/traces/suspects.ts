@@ -48,8 +48,8 @@ export function listDeviations(site: TrapSite, facts: RunFacts): readonly Deviat
 }
 
 /**
- * Whether a deviation needs a comparison of its own. The one for the trapped commit covers only its tables, and no
- * overwrite.
+ * Whether a deviation must be judged by itself. The comparison for the trapped commit does not cover it if it has other
+ * values, writes other tables, or may be hidden by a later write.
  */
 export function needsOwnComparison(deviation: Deviation, site: TrapSite): boolean {
   const compared = new WrittenTables([site.trapped.commit]);
@@ -66,7 +66,7 @@ function isSetBack(deviation: Deviation, site: TrapSite): boolean {
   const surplus = findUseSurplus(deviation);
   if (surplus === 0 || commit.pattern === site.trapped.commit.pattern) return false;
   const later = findHidingOfDeviation(deviation.trapped, surplus);
-  // A repeated or lost write also changes the number of deletes, and has its own verdict.
+  // If the trapped write was repeated or lost, another number of deletes only follows from that, and is judged with it.
   return later !== undefined && !(onlyErases(commit) && findUseSurplus(site) !== 0);
 }
 
@@ -125,7 +125,7 @@ function listChangedDeletes(site: TrapSite): readonly Deviation[] {
     });
 }
 
-/** The same positions, with a commit of the statement of `like`. */
+/** Points the site at another statement, that of `like`. The position of the trap in each run stays. */
 function moveSite({ trapped, clean }: TrapSite, like: Commit): TrapSite {
   return { trapped: pickUse(trapped, like), clean: [pickUse(clean[0], like), pickUse(clean[1], like)] };
 }

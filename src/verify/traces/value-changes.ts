@@ -19,8 +19,8 @@ import {
 } from './traced-run.ts';
 
 /**
- * After so many changes, a statement is out of step with the clean runs, as after a failed test. Then only new values
- * count.
+ * After this many picks, the uses of a statement no longer pair up with those of the clean runs, as after a failed
+ * test. From then on, a commit is picked only if the first clean run has its values nowhere.
  */
 const changesInStep = 3;
 const numbers = /0x[\da-f]+|\d+/g;
@@ -97,12 +97,12 @@ function nameLiveGroup(commit: Commit): string {
   return nameCommitGroup({ ...commit, followsListing: undefined });
 }
 
-/** The added last word makes a text differ from a longer one that begins with it. */
+/** Words are compared by index, so the added last word makes a text differ from a longer one that begins with it. */
 function splitWords(commit: Commit): readonly string[] {
   return [...nameCommitValues(commit).split(/[\s,]+/), 'the end'];
 }
 
-/** `+1` for `order:7` and `order:8`. */
+/** Names how a word has changed: `+1` from `order:7` to `order:8`, and `new>lost` if more than its numbers differ. */
 function nameShift(usual: string, found: string): string {
   if (usual.replaceAll(numbers, '0') !== found.replaceAll(numbers, '0')) return `${usual}>${found}`;
   const old = usual.match(numbers)!;

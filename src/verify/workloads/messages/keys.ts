@@ -87,7 +87,7 @@ export const linKv: MessageWorkload = {
         const expected = lastPlanned.get(key);
         // For a missing key, it expects a value that nobody writes.
         if (expected === undefined) return planCas(key, number(client), value);
-        // Three in ten are not noted. If such a `cas` succeeds, the next one expects an old value and must fail.
+        // Three in ten stay out of `lastPlanned`. If one of them succeeds, the next expects an old value and must fail.
         if (clientRng.chance(0.7)) lastPlanned.set(key, value);
         return planCas(key, expected, value);
       },
@@ -97,7 +97,7 @@ export const linKv: MessageWorkload = {
   planFinalRead: planRead,
 };
 
-/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. After `maxWrites`, a new key replaces a key. */
+/** `writeAt` picks the node for a write, by default the client's own. A key is replaced after `maxWrites` writes. */
 function createReadsAndWrites(
   { firstKey, keys, clients, reads, rng, nextValue }: MessageSetup,
   writeAt?: (clientRng: Rng) => number | undefined,
@@ -152,8 +152,9 @@ export const quorumKv: MessageWorkload = {
 };
 
 /**
- * A node can pass with a token (a log position that the client sends back) from writes alone, unless some clients never
- * write. So each third client only reads, and shows whether reads return tokens too.
+ * Tests session guarantees. A node gives them with a token: a log position in its reply, which the client sends back.
+ * If all clients wrote, tokens in the replies to writes would be enough to pass. So each third client only reads, and
+ * shows whether reads return tokens too.
  */
 export const sessionKv: MessageWorkload = {
   ...converging,

@@ -20,13 +20,13 @@ export interface PlannedMessage extends Planned {
   readonly call: MessageCall;
 }
 
-/** A workload in the messages of Maelstrom, for nodes that run the user's program. Client i stays at node i, in turn. */
+/** A workload in Maelstrom's messages, for nodes that run the user's program. Clients get their nodes round-robin. */
 export interface MessageWorkload {
   readonly name: string;
   readonly summary: string;
   /** The type of the keys, for checkers. Null: the requests store nothing. */
   readonly model: 'register' | 'cas-register' | 'counter' | 'set' | 'list' | null;
-  /** The claims that `check` judges. */
+  /** The consistency properties that `check` judges, such as `linearizable`. */
   readonly claims: readonly string[];
   /** The default share of reads. */
   readonly reads: number;
@@ -52,7 +52,7 @@ export function numberKey(name: string): number {
   return Number(name.slice(1));
 }
 
-/** A request whose reply needs no field. */
+/** A request whose reply only has to report success. The history then records `value`. */
 export function planChange(body: MessageCall['body'], value: Value, node?: number): MessageCall {
   return { kind: 'message', body, node, expected: '', take: () => value };
 }

@@ -17,7 +17,7 @@ export const maelstromWorkloads: readonly MessageWorkload[] = [
   txnListAppend,
 ];
 
-/** Only the challenges of the chapter use these. */
+/** These are not Maelstrom's. They serve replab's own challenges (`challenges/course.ts`). */
 const chapterWorkloads: readonly MessageWorkload[] = [anyNodeKv, leaderKv, sessionKv, quorumKv];
 
 export function findMessageWorkload(name: string): MessageWorkload | null {
