@@ -12,7 +12,7 @@ export class ByteBuffer {
       if (this.length > 0) grown.set(this.#bytes);
       this.#bytes = grown;
     }
-    // A view costs more than a short loop.
+    // For a few bytes, a loop is faster than creating a subarray.
     if (to - from > 64) this.#bytes.set(bytes.subarray(from, to), this.length);
     else for (let at = from; at < to; at += 1) this.#bytes[this.length + at - from] = bytes[at]!;
     this.length = length;

@@ -42,7 +42,8 @@ export interface ConversationHost {
   toClient(bytes: Uint8Array): void;
   /**
    * A trap or a check is on. This can change at any time. While it is false, a conversation finishes the commit that it is
-   * working on, and then passes all bytes at once and unchanged, unless it has changed the form of the server's replies.
+   * working on, and then passes all bytes at once and unchanged. The exception is a conversation that has made the
+   * server reply in another format, as for MySQL's GTIDs: it must go on converting the replies.
    */
   readonly wantsCommits: boolean;
   /** Present while the check for stale reads is on. `wantsCommits` is true then. */

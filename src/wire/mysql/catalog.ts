@@ -42,7 +42,7 @@ export interface Body {
   readonly database: string;
   /** Empty if the user may not see it. */
   readonly sql: string;
-  /** As far as its declaration tells. That counts only where `sql` is incomplete. */
+  /** False for a view, and for a routine declared NO SQL or READS SQL DATA. Used only where `sql` is incomplete. */
   readonly mayWrite: boolean;
   /** Caches for what other files derive from `sql`. */
   pattern?: string;
@@ -50,7 +50,7 @@ export interface Body {
   hidesWrites?: boolean;
 }
 
-/** Other engines show the rows of other tables or servers. */
+/** The engines that store their own rows. Others, such as MERGE and FEDERATED, show rows of other tables or servers. */
 const localEngines = /^(?:|InnoDB|RocksDB|MyISAM|Aria|MEMORY|CSV|ARCHIVE|BLACKHOLE)$/i;
 const writeWords = /\b(?:insert|update|delete|replace|call)\b/i;
 
@@ -61,10 +61,10 @@ export class MysqlCatalog {
   readonly #tables = new Map<string, Table>();
   /** By kind, and then by name. */
   readonly #bodies = new Map<string, Body>();
-  /** The objects whose data change without a commit to them, with a clause that says so. */
+  /** The objects whose data change without a commit to them, such as sequences, each with an explanation for users. */
   readonly #unfollowed = new Map<string, string>();
   readonly #packages = new Set<string>();
-  /** The databases whose triggers the user sees, perhaps with `*`. Null without grants: it sees all. */
+  /** The databases whose triggers the user may see; `*` means all. Null if no grants were given: the user sees all. */
   #withTriggers: Set<string> | null = null;
 
   /** Takes the rows of `mysqlCatalogQuestions` in their order, and perhaps those of `mysqlGrantsQuestion`. */
@@ -94,7 +94,7 @@ export class MysqlCatalog {
     return this.#unfollowed.get(`${database}.${name}`.toLowerCase()) ?? null;
   }
 
-  /** The catalog lacks the code of MariaDB's packages. */
+  /** Whether the name may refer to a routine in a package of MariaDB, whose code the catalog lacks. */
   mayBeOfPackage({ database, name }: MysqlName): boolean {
     return [database, name].some((part) => this.#packages.has(part.toLowerCase()));
   }

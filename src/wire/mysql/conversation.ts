@@ -40,7 +40,7 @@ export class MysqlConversation implements Conversation {
   #chunk: Uint8Array = none;
   #at = 0;
   readonly #later = new ByteBuffer();
-  /** The message that the client is sending begins a request. Others continue a login, or carry a file. */
+  /** The client's current message is a command, and neither a part of a login nor data for LOAD DATA LOCAL. */
   #isCommand = false;
   #steps: MysqlSteps | null = null;
   /** The request whose reply the steps wait for. */
@@ -225,7 +225,7 @@ export class MysqlConversation implements Conversation {
     }
 
     if (request.runsSql) exchange.savedWarnings = null;
-    // Between two traps, replab's own commands may change the schema unseen.
+    // Between two traps, replab's own commands may change the schema unseen, so the catalog must be loaded again.
     if (!this.#host.wantsCommits) session.catalogAt = null;
     if (passage === 'gathered') exchange.send(request);
     else replies.expect(request);

@@ -218,7 +218,8 @@ export class MysqlReplies {
     const end = serverSendsEof ? readMysqlEof(payload) : readMysqlOk(payload);
     this.#convert(request, end, passage, clientWantsEof);
     if (this.#addedEof !== null && passage === 'gathered') {
-      // Drivers look there for the flag that marks the OUT parameters of a procedure.
+      // The EOF packet behind the columns gets the final status: drivers look there for the flag that marks the OUT
+      // parameters of a procedure. With a cursor, that packet already ends the reply, so the second one is dropped.
       this.#addedEof.set(this.#held.at(-1)!);
       if (request.opensCursor && end.status & mysqlStatus.cursorExists) this.#held.pop();
     }
@@ -233,7 +234,7 @@ export class MysqlReplies {
     const trackers = ok.trackers.filter(
       ({ gtid }) => handshake.clientTracks && (gtid === null || !hidesGtids),
     );
-    // MySQL may set the flag although its tracker of GTIDs has nothing to report.
+    // The flag `stateChanged` announces trackers. MySQL may set it although its tracker of GTIDs has nothing to report.
     const hidesStateChange =
       trackers.length === 0 && (hidesGtids || handshake.serverTracks !== handshake.clientTracks);
     const status = request.showStatus(ok.status) & ~(hidesStateChange ? mysqlStatus.stateChanged : 0);

@@ -28,7 +28,7 @@ export interface MysqlSchemaClock {
 /** A deadlock and a conflict under snapshot isolation roll the whole transaction back. */
 export const mysqlRollbackErrors: ReadonlySet<number | null> = new Set([1020, 1213]);
 export const mysqlSyntaxError = 1064;
-/** With this id, a client of MariaDB runs a statement before it knows its real id. */
+/** For MariaDB this id means the last prepared statement, so that a client can run it before it has got its real id. */
 const lastPrepared = 0xffff_ffff;
 const maxPreparedBytes = 32 * 2 ** 20;
 const maxTemporaryTables = 1000;
@@ -134,7 +134,7 @@ export class MysqlSession {
     if (!this.isInTransaction) this.#endTransaction();
   }
 
-  /** An error has no status, so this is a guess. The next reply corrects it. */
+  /** An error packet has no status flags, so this guesses whether a transaction is open. The next reply corrects it. */
   noteError(request: MysqlRequest, errno: number): void {
     const statement = this.#findStatement(request);
     if (request.command === commands.prepare) this.#lastPreparedId = 0;

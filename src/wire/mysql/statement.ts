@@ -57,7 +57,7 @@ export class MysqlStatement {
   #wording: Wording | undefined;
   #traced: TracedStatement | undefined;
 
-  /** Without bytes, the statement may do anything. */
+  /** Null `bytes`: the text is unknown, so the statement counts as an EXECUTE, which may do anything. */
   constructor(bytes: Uint8Array | null, lexing: MysqlLexing, kind?: MysqlStatementKind) {
     this.lexing = lexing;
     // One more byte shows that the text is cut.

@@ -2,8 +2,9 @@
  * Runs a client's MySQL statements one at a time, and reports each commit, so that a trap can drop its request or its reply.
  *
  * A commit is *predicted* from the text, the catalog and the session's state: an INSERT in autocommit is announced before it
- * is sent, and counts if it has found a row. That needs no flag of the client, so a connection may be older than the trap,
- * and `lose-request` counts the same commits as `lose-reply`. The GTID in a reply reveals a commit that was not predicted.
+ * is sent, and counts if it has found a row. Prediction needs no capability flag, so it also works on a connection that
+ * is older than the trap. It also lets `lose-request`, which must decide before the server does, count the same commits
+ * as `lose-reply`. The GTID in a reply reveals a commit that was not predicted.
  *
  * The functions are generators (*steps*): each `yield*` waits for the server.
  */
@@ -43,7 +44,7 @@ interface Prediction {
   readonly endsTransaction: boolean;
   /** It may write, and that write would commit at once. */
   readonly commitsItself: boolean;
-  /** It could run inside a hidden transaction. That is impossible for CALL, for MyISAM, and under LOCK TABLES. */
+  /** `tryInTransaction` could run it. That is impossible for CALL, for MyISAM, and under LOCK TABLES. */
   readonly canTry: boolean;
 }
 
@@ -99,7 +100,8 @@ function* passQuery(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uin
     const isUnparsed =
       request.errno === emptyQueryError || (request.errno === mysqlSyntaxError && statement.kind !== 'call');
     if (isUnparsed && !isLast) {
-      // The whole rest goes out again: the split may have been wrong, and the server's error message quotes the rest.
+      // Drop this error, and send all remaining text as one query of the kind `call`, which may do anything. The split
+      // may have been wrong, and without the proxy the server's error message would quote the remaining text.
       replies.takeHeld();
       return yield* passStatement(
         exchange,
@@ -221,7 +223,8 @@ function hasCommitted(exchange: MysqlExchange, request: MysqlRequest, prediction
   if (isEndedByCommit && (!commitsItself || describeCommit(exchange, { transaction, last: null }) !== null))
     return true;
 
-  // `lose-request` takes a statement that it cannot try, whatever its result. So all traps count it even if it fails.
+  // Without `canTry`, `lose-request` takes a statement before its result is known. All traps must count alike, so such
+  // a statement counts even if it fails, unless nothing of it has run.
   const hasWritten = canTry || kind === 'commit-write' ? errno === null && hasMatched : !refusals.has(errno);
   if (commitsItself && hasWritten) return true;
 
@@ -261,7 +264,10 @@ function describeSchemaChange(statement: MysqlStatement): Commit {
   return { statement: pattern, pattern, statements: [pattern], tables: [], database, writes };
 }
 
-/** The proxy looks only at the start of a long text. Without GTIDs, nothing else would show a write in its rest. */
+/**
+ * Warns that a long read may call a function that writes. The proxy looks only at the start of its text, and on a
+ * connection whose replies have no GTIDs, nothing else would reveal that commit.
+ */
 function noteHiddenWrite(
   { session, host }: MysqlExchange,
   statement: MysqlStatement,
@@ -285,8 +291,8 @@ function withoutValues(commit: Commit): Commit {
 }
 
 /**
- * Not every GTID proves a write: FLUSH gets one, as do the next values of a sequence and, in a statement log, writes
- * without a row.
+ * Whether the GTID in this statement's reply proves a write. FLUSH gets one too, as do the next values of a sequence
+ * and, unless the binary log has the format ROW, writes that find no row.
  */
 function isGtidOfWrite(
   { settings, catalog }: MysqlSession,

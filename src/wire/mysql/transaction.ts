@@ -21,6 +21,7 @@ export interface MysqlRun {
 }
 
 const limits = {
+  /** The runs that may pile up before their repeats are dropped. */
   deferredRuns: 200,
   texts: 50,
   runs: 250,
@@ -74,7 +75,10 @@ export class MysqlTransaction {
       this.#savepoints.set(name, this.#count);
   }
 
-  /** Keeps the first use of each statement, so a rollback to a savepoint stays exact. After 50 texts, values are ignored. */
+  /**
+   * Keeps only the first use of each statement: a rollback to a savepoint that undoes it also undoes all its repeats.
+   * After 50 different texts, statements that differ only in their values count as repeats too.
+   */
   #dropRepeats(): void {
     if (this.#distinct === this.#runs.length) return;
     const listed = new Set<string>();

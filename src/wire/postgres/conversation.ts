@@ -40,7 +40,10 @@ const keptByType: Readonly<Record<string, number>> = {
 };
 const clientTypes = 'PBDESQCHFdcfpX';
 const maxSessionBytes = 64 * 2 ** 20;
-/** A longer pipeline waits. Its replies overflow the server's buffer, so they come without a Flush. */
+/**
+ * With more open requests, the client has to wait. That cannot deadlock: so many replies overflow the server's buffer,
+ * and so they come even without a Flush.
+ */
 const maxOpenRequests = 20_000;
 /** The proxy itself declines a request for TLS or GSS encryption, so that the client goes on in plain text. */
 const noEncryption = Uint8Array.of('N'.charCodeAt(0));

@@ -64,7 +64,7 @@ export class PgExchange {
 
   /** Sends a statement of the proxy, closes its named statement and portal again, and returns its Execute. */
   sendOwn(sql: string, view: 'hidden' | 'commit' = 'hidden'): PgRequest {
-    // After an error, the server has skipped the last Close.
+    // The names may still be in use: if the proxy's last statement failed, the server has skipped the Closes behind it.
     this.sendCloses();
     for (const message of [buildPgMessage('P', hiddenPgName, sql, 2), bind]) this.send(message, view);
     const request = this.send(execute, view);
@@ -131,7 +131,7 @@ export class PgExchange {
     if (pending === null) return yield* this.#stop();
 
     this.#pending = pending;
-    // A procedure may run for long, and report its progress in notices.
+    // A procedure (`isOpaque`) may run for long and report its progress in notices, so those are not held back.
     this.replies.hold(commit.isOpaque ? 'results' : 'all');
     const { error } = yield* start();
     this.#pending = null;
@@ -172,6 +172,7 @@ export class PgExchange {
     this.replies.giveUp(restOfServer);
   }
 
+  /** Suspends the steps for good after a trap has fired. */
   *#stop(): PgSteps<never> {
     this.isOver = true;
     for (;;) yield () => false;

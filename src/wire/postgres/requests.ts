@@ -80,7 +80,8 @@ export class PgRequests {
 
   add(request: PgRequest): void {
     if (request.type === 'S') this.skipsAfter = null;
-    // During a COPY the server ignores Sync. The end of a COPY is queued only while the COPY may be yet to begin.
+    // During a COPY the server ignores Sync. CopyDone and CopyFail get no reply, and are queued only if the client has
+    // sent them ahead, behind an open request that may turn out to be the COPY (see `beginCopy`).
     const isIgnored = request.endsCopy
       ? this.isCopying || this.#first === null
       : this.isCopying && request.type === 'S';
@@ -117,7 +118,7 @@ export class PgRequests {
     if (this.#first === null) this.skipsAfter = error;
   }
 
-  /** The server ignores each Sync between the first request and the end of its rows. */
+  /** The first request has begun a COPY FROM STDIN. The server ignores each Sync between it and the end of its rows. */
   beginCopy(): void {
     const first = this.#first!;
     while (first.next?.request.type === 'S') this.#remove(first);

@@ -188,8 +188,8 @@ export class PgSessionState {
     if (tag === 'BEGIN' || tag === 'START TRANSACTION') this.status = 'T';
     else if (tag === 'COMMIT' || tag === 'ROLLBACK' || tag === 'PREPARE TRANSACTION') {
       const statement = sql?.statements[index];
-      // ROLLBACK TO has the tag ROLLBACK too. If the text was not kept, assume that one: a needless query is better than a
-      // missed commit.
+      // ROLLBACK TO has the tag ROLLBACK too, and leaves the transaction open. If the text was not kept, assume
+      // ROLLBACK TO: a needless query is better than a missed commit.
       const goesOn = statement === undefined ? tag === 'ROLLBACK' : statement.kind === 'savepoint';
       this.status = goesOn || statement?.chains ? 'T' : 'I';
       if (!goesOn) this.#endTransaction(tag === 'ROLLBACK' ? 'rollback' : 'commit');

@@ -86,7 +86,8 @@ function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): st
   if (sql.hasTooMany) return 'a query has 50,000 statements or more';
   const { statements } = sql;
 
-  // Any other Query commits an open pipeline in PostgreSQL 15, but not in 18.
+  // The client has sent Executes without a Sync, and now a Query. Unless that is a lone BEGIN, COMMIT or ROLLBACK, it
+  // commits them in PostgreSQL 15 but not in 18, so the proxy cannot tell where the commit is.
   const canAsk = statements.length === 1 && /^(?:begin|commit|rollback)$/.test(statements[0]!.kind);
   if (session.status === 'I' && session.transaction?.touchesData && !canAsk)
     return 'a client ends a pipeline with a query in place of a Sync';
@@ -120,13 +121,14 @@ function needsInspection({ session, probe }: PgExchange, statements: readonly Pg
 
   if (status !== 'I' && !statements.some(endsTransaction)) return false;
   if (transaction?.touchesData) return true;
-  // A standby cannot write, but it reports its promotion one request late.
+  // A standby cannot write. But it reports its promotion one request late, so what looks like a write is still checked.
   return working.some((statement) => !wasStandby || statement.kind !== 'data' || mayPgWrite(statement));
 }
 
 /**
- * The server runs nothing of a text with a syntax error, so no part of it may commit. A Parse checks the syntax first, and
- * only then refuses several statements.
+ * Checks the syntax of a whole Query before it is sent in parts: the server runs nothing of a text with a syntax error,
+ * so no part of it may commit. A hidden Parse does the check. It refuses a text with several statements, but only after
+ * it has checked their syntax, so its error tells which is the case.
  */
 function* hasValidSyntax(exchange: PgExchange, sql: PgSql): PgSteps<boolean> {
   // The Parse always fails, and must not abort the client's transaction block.
@@ -184,7 +186,7 @@ function* runTransaction(
   const run = (part: readonly PgStatement[]): PgSteps<PgRequest> => exchange.finish(sendPart(part, 'part'));
   const isImplicit = exchange.session.status === 'I' && !body.some(({ kind }) => kind === 'begin');
   if (body.length > 0 && isImplicit) {
-    // Without a BEGIN, savepoints and chains are errors, which a hidden BEGIN would prevent.
+    // Savepoints and AND CHAIN are errors outside a transaction block, and a hidden BEGIN would make them succeed.
     const cannotCommit =
       end?.kind === 'rollback' || end?.chains || body.some(({ kind }) => kind === 'savepoint');
     if (cannotCommit) return (yield* run(end === undefined ? body : [...body, end])).error === null;
@@ -217,7 +219,7 @@ function* runBody(
   }
 }
 
-/** Runs a request of autocommit unchanged between a hidden BEGIN and COMMIT. False after an error. */
+/** Runs a request that would commit by itself between a hidden BEGIN and COMMIT. False after an error. */
 function* runWrapped(exchange: PgExchange, run: (view: PgView) => PgSteps<PgRequest>): PgSteps<boolean> {
   exchange.sendOwn('begin');
   exchange.sendSync();

@@ -34,7 +34,10 @@ const evidence = { none: 0, data: 1, call: 2, text: 3, tag: 4 };
 const writingTag = /^(?:(?:INSERT \d+|UPDATE|DELETE|MERGE) [1-9]|TRUNCATE)/;
 const writingText =
   /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
-/** Words before `(` that suggest no write. Do not extend it: files of accepted results know a commit by its heaviest statement. */
+/**
+ * Words before `(` that suggest no write. Do not extend the list: that can change which statement names a commit, and
+ * users' files of accepted results refer to commits by that statement.
+ */
 const harmlessSqlCall =
   /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
 
@@ -119,7 +122,7 @@ export class PgTransaction {
     'statement' | 'pattern' | 'fullPattern' | 'statements' | 'writes' | 'parameters' | 'spelledWrites'
   > {
     this.readTexts();
-    // A write that names one of them is preferred: any other may have gone to a temporary table, or been undone by ROLLBACK TO.
+    // Prefer a write that names one of `tables`. Any other may have gone to a temporary table, or been rolled back.
     const names = tables.map((table) => table.slice(table.indexOf('.') + 1).toLowerCase());
     const scores = this.#entries.map(({ wording, weight }) => {
       const words = new Set(wording.pattern.toLowerCase().split(/[\s".,(]/));
@@ -128,7 +131,7 @@ export class PgTransaction {
     const main = this.#entries[scores.indexOf(Math.max(...scores))];
 
     const { text, pattern: fullPattern } = main?.wording ?? unknownWording;
-    // Django names the tables of its TRUNCATE in another order in each run.
+    // Django names the tables of its TRUNCATE in another order in each run, so the pattern leaves the list out.
     const pattern = fullPattern.replace(/^(truncate) .*,.*/i, '$1 *');
 
     const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
@@ -169,7 +172,8 @@ export class PgTransaction {
     this.#addEntry(statement, prepared === undefined ? weigh(wording, tag) : evidence.data, run);
     this.#hasProcedure ||= kind === 'procedure';
 
-    // The values decide what a DO does and where a long text is cut, and the name in an EXECUTE can get a new meaning.
+    // Three kinds are parsed each time: a DO, whose code is a string value; an EXECUTE, whose name can be prepared
+    // anew; and a long text, whose values decide where it is truncated.
     const canSkipRepeats = words[0] !== 'do' && words[0] !== 'execute' && !wording.text.endsWith('…');
     if (key !== null && canSkipRepeats && this.#parsedKeys.size < limits.entries) this.#parsedKeys.add(key);
   }

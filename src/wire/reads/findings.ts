@@ -57,7 +57,7 @@ export class ReadFindings {
     if (latest !== undefined) this.#recoverAt(latest, retry);
   }
 
-  /** A fresh result from a replica ends a polling loop, so it recovers each read of that loop. `number`: see `OpenFinding`. */
+  /** A fresh result from a replica ends a polling loop, and recovers all its reads. `number`: see `OpenFinding`. */
   recoverAtReplica(retry: Pick<LeaderRead, 'identify' | 'rows' | 'sentAt'>, number: number): void {
     // A program that has gone on to write did not wait for the replica, and repeats the query only by coincidence.
     const polls = this.#listRetried(retry).filter((at) => this.#open[at]!.writes === this.writes);
@@ -83,6 +83,10 @@ export class ReadFindings {
     return this.count - this.#open.length + at;
   }
 
+  /**
+   * Moves an open finding to `recovered` if the retry got fresh rows and the program has written nothing in between.
+   * After a write to other tables, or a retry that may be a coincidence (not `isDeliberate`), it becomes `unjudged`.
+   */
   #recoverAt(at: number, retry: LeaderRead, isDeliberate = true): void {
     const finding = this.#open[at]!;
     const { list, moment, tables, rows, resets } = finding;

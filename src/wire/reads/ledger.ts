@@ -33,7 +33,7 @@ export class CommitLedger {
     return this.#dropped + this.#entries.length;
   }
 
-  /** Returns the function that ends the commit. It takes `Commit.transaction`, if only the reply tells it. */
+  /** Returns the function to call at the server's reply. Pass it the transaction's id if only the reply tells that. */
   begin(commit: Commit): (isAcknowledged: boolean, transaction?: string) => void {
     const entry = { commit, after: this.acknowledged };
     this.#inFlight.add(entry);
@@ -54,8 +54,8 @@ export class CommitLedger {
   }
 
   /**
-   * The commits that the replica lacked, the newest first. A commit without an id counts until the replica has a later one.
-   * A last null stands for commits that the ledger no longer has.
+   * The commits that the replica lacked, the newest first. One without a transaction id counts as lacking, unless the
+   * replica had a commit that began after it. A last null stands for commits that the ledger no longer has.
    */
   *listLacking({
     acknowledged,

@@ -79,8 +79,9 @@ export class ReadCheck {
     return moment === null ? [null] : [...this.ledger.listLacking(moment)];
   }
 
+  /** Remembers a read until the returned function is called. If that never happens, its result has broken off. */
   #begin(node: NodeId, read: BegunRead): () => void {
-    // They are listed at once, because a reset of the cluster clears the ledger.
+    // The lacking commits are listed now, because a reset of the cluster may clear the ledger before the report.
     const lacking = this.#listLacking(read);
     const repeat = 'its answer broke off after some rows';
     const reportCutOff = (): void => {
@@ -100,7 +101,7 @@ export class ReadCheck {
     return () => void this.#begun.delete(reportCutOff);
   }
 
-  /** Null if the verdict needs no repeat at the leader. */
+  /** Records the verdict on a read. Returns a promise if the leader must repeat the read first, and otherwise null. */
   #judge(node: NodeId, read: ReplicaRead, lacking: Lacking): Promise<void> | null {
     const { name, moment, tables, error, repeat } = read;
     const allowing = this.#allow.filter((pattern) => matchesStatement(pattern, name.text));
@@ -209,7 +210,7 @@ function findTables(read: ReplicaRead, repeated: Repeated): readonly string[] | 
   return repeated.kind === 'same' || repeated.tables === undefined ? read.tables : repeated.tables;
 }
 
-/** No other session can see these writes, so a repeat cannot tell whether they change the rows of the read. */
+/** Warns of open transactions that wrote the read's tables. A repeat cannot see their writes, and so cannot judge. */
 function findUncommitted({ uncommitted, tables }: ReplicaRead): Verdict | null {
   const missed = uncommitted
     .filter((commit) => mayHaveWritten(commit, tables))
@@ -218,6 +219,7 @@ function findUncommitted({ uncommitted, tables }: ReplicaRead): Verdict | null {
   return missed.length === 0 ? null : { list: 'uncommitted', detail, missed };
 }
 
+/** The commits that may have written to one of these tables. */
 function keepWriters(commits: Lacking, tables: readonly string[] | null): Lacking {
   return tables?.length === 0
     ? []

@@ -148,8 +148,9 @@ export class RespParser {
 }
 
 /**
- * All control characters but tab and carriage return. A browser can also send TLS and TURN, which contain bytes that a
- * web page chooses. Both begin with control characters, so no line in them is read as a command.
+ * All control characters but tab and carriage return. An inline command with one ends the connection. This guards
+ * against web pages, which can make a browser send TLS or TURN to a node, with some bytes of their choice. Both
+ * protocols begin with control characters, so no line in them is read as a command.
  */
 // oxlint-disable-next-line no-control-regex
 const controlBytes = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/;

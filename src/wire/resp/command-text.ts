@@ -4,7 +4,7 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b
 
 /**
  * Each pattern matches one word. Its groups are the text without quotes, in double quotes, and in single quotes.
- * `\s` would match the second byte of à.
+ * White space is spelled out, because `\s` would also match the byte 0xA0, which is the second byte of à in UTF-8.
  */
 const inlineWord = /(?:([^ \t-\r"']+)|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')(?:[ \t-\r]+|$)/suy;
 const cliWord =
@@ -23,7 +23,7 @@ export function splitCliLine(line: string): readonly string[] | null {
   return splitWords(line, cliWord);
 }
 
-/** Reads the array of bulk strings that begins at `from`, of any size. If it is invalid or cut off at `end`, it has no words. */
+/** Reads the array of bulk strings at `from`, of any size, up to `end`. Null `words`: it is invalid or truncated. */
 export function readCommandAt(
   text: string,
   from: number,

@@ -18,7 +18,7 @@ import { RequestScanner, type RequestStop } from './request-scanner.ts';
 import type { ScriptNames } from './script-names.ts';
 import { RespSession } from './session.ts';
 
-/** Consecutive plain commands count as one, so only a client that never reads its replies comes near this. */
+/** Consecutive ordinary commands await their replies as one entry, so only a client that never reads reaches this. */
 const maxAwaited = 20_000;
 
 export class RespConversation implements Conversation {
@@ -63,7 +63,7 @@ export class RespConversation implements Conversation {
     return this.#backlogBytes;
   }
 
-  /** A blocked server must see the FIN, or it would pop an item for a client that has gone. */
+  /** False during a BLPOP: the server must see the client's FIN, or it would pop an item for a client that has gone. */
   get isBusy(): boolean {
     return !this.#isOver && this.#waitsAt !== null && !this.#session.isBlocked;
   }
@@ -216,7 +216,10 @@ export class RespConversation implements Conversation {
     sendUpTo(bytes.length);
   }
 
-  /** False if no command explains the reply. A reply that began before a commit or a question was sent cannot belong to it. */
+  /**
+   * Gives a complete reply to the session. False if no command explains it. That includes a reply that would settle a
+   * commit or a question although `#judgeReply` has not seen its start: it began before that request was sent.
+   */
   #takeReply(): boolean {
     const session = this.#session;
     const wasDeciding = session.isDeciding;

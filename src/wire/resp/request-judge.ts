@@ -142,8 +142,8 @@ export class RequestJudge {
       return 'pass';
     }
 
-    // A write counts even if it changes nothing: `lose-request` cannot see the result, and `--nth` should choose the same
-    // command for each effect. An empty pop is the exception, because workers poll.
+    // A write counts even if it changes nothing: `lose-request` cannot see the result, and `--nth` should choose the
+    // same command for each kind of trap. A pop that finds nothing does not count, because idle workers keep polling.
     if (isCommit) return this.#commit([this.#readWrite(kind)], kind === 'pop');
     if (this.#request.name === 'EVAL') this.#scripts.learn(this.#request.wordBytes(1));
     return this.#passPlain();

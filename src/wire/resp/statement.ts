@@ -33,7 +33,8 @@ export function describeWrite({ name, args, argCount }: WriteCommand, scripts: S
   const start = describeStart(name, shown, scripts);
   const rest = [...shown.slice(start.args).map(showArg), ...(argCount > shown.length ? ['…'] : [])];
 
-  // A test fixture deletes its keys in the order of a SCAN, which differs from run to run. So the first key must not name it.
+  // A DEL of several kinds of keys gets the pattern `DEL *`, without its first key: a test fixture deletes keys in the
+  // order of a SCAN, which differs from run to run.
   const mixesKeys =
     /^(?:DEL|UNLINK)$/.test(name) && args.some((key) => describeKey(name, key).pattern !== start.pattern);
   const pattern = rest.length === 0 || start.pattern.endsWith('*') ? start.pattern : `${start.pattern} *`;

@@ -22,7 +22,8 @@ const effects: readonly (readonly [RegExp, StatementEffect])[] = [
 const withSeveralKeys =
   /^(?:DEL|UNLINK|EXISTS|COPY|SORT|BITOP|PFMERGE|XGROUP)$|^M[GS]ET|^RENAME|^XREAD|POP|MOVE|STORE$/;
 /**
- * The keys that can be compared with stored data: the proxy truncates longer ones, and other bytes are spelled differently there.
+ * The keys that can be compared with the keys of a snapshot: short ones in printable ASCII. The proxy truncates longer
+ * keys, and a snapshot spells other bytes differently.
  */
 const wholeKey = /^[ -~]{0,127}$/;
 
@@ -49,7 +50,7 @@ export function traceCommand(
   };
 }
 
-/** `RL.SQL` takes several statements. The one that matters most to a sweep stands for all, and its lists are then incomplete. */
+/** Of the statements of an `RL.SQL`, one write stands for all. `isCut` then says that its lists are incomplete. */
 function traceSqlScript(latin1: string, pattern: string): TracedStatement {
   const sql = readUtf8(writeLatin1(latin1));
   const isCut = latin1.length >= spellingLimits.valueBytes;

@@ -45,8 +45,9 @@ function listSettings({ version }: MysqlHandshake): readonly string[] {
 export function buildMysqlFactsQuestion(handshake: MysqlHandshake): string {
   const { isMaria, version } = handshake;
   const isolation = /^(?:5\.5\.5-|10\.|11\.0\.)/.test(version) ? 'tx_isolation' : 'transaction_isolation';
-  // A read must certainly see these GTIDs. MariaDB's binlog state can be ahead of its tables, and its position names only
-  // the last server of each domain. So the state is capped by the position. MySQL has one variable for both.
+  // The set must have only GTIDs that a read is certain to see. MariaDB needs two variables for that:
+  // `gtid_binlog_state` can be ahead of the tables, and `gtid_current_pos` names only the last server of each domain.
+  // So `readGtids` caps the first by the second. On MySQL, `gtid_executed` serves as both.
   const gtids = isMaria ? ['gtid_current_pos', 'gtid_binlog_state'] : ['gtid_executed', 'gtid_executed'];
   const values = [
     'CURRENT_USER()',

@@ -54,8 +54,9 @@ export class MysqlReadProbe {
   /** As the server last said. Until then, the session may be at a replica. */
   #isAtReplica = true;
   /**
-   * The earliest moment at which the open transaction can have taken its snapshot. The server does not tell the real one,
-   * so a later write makes a difference `not judged`, and never right.
+   * The earliest moment at which the open transaction can have taken its snapshot; the server does not tell the real
+   * one. Under repeatable read, a write to a read's tables since then may explain why its rows differ from the
+   * leader's, so such a read is reported as `not judged`.
    */
   #snapshot: ReadMoment | null = null;
   /** The level that SET TRANSACTION has chosen for one transaction. */
@@ -95,7 +96,7 @@ export class MysqlReadProbe {
       this.#leader.noteRead(watch, read.name, request.answer!.digest, read.sentAt);
   }
 
-  /** For statements other than reads. EXPLAIN can take the snapshot, for example. */
+  /** Whether a statement that is no read may take the transaction's snapshot, as EXPLAIN can. */
   #mayTakeSnapshot({ kind, outline }: MysqlStatement): boolean {
     if (kind === 'commit') return outline.includes('consistent snapshot');
     const isInTransaction = !this.#exchange.session.isInAutocommit;
@@ -109,7 +110,10 @@ export class MysqlReadProbe {
     this.#isolation = choosesIsolation.exec(outline)?.[1] ?? this.#isolation;
   }
 
-  /** Null: it is no read. The query comes first: a later one could see a commit that the read did not, and replace its warnings. */
+  /**
+   * Collects the facts for a read that is about to run; null if the statement is no read. The injected query precedes
+   * the read: after it, the query could see a commit that the read did not, and would replace the read's warnings.
+   */
   *#open(watch: ReadWatch, request: MysqlRequest, statement: MysqlStatement): MysqlSteps<OpenRead | null> {
     const { session } = this.#exchange;
     const { kind, outline } = statement;
@@ -128,7 +132,8 @@ export class MysqlReadProbe {
     const now = state?.moment ?? null;
     request.answer = new MysqlAnswerNotes(this.#isAtReplica);
 
-    // The session may show another isolation level than its transaction has, so the snapshot's GTIDs count at every level.
+    // The session's variable may show another isolation level than the transaction really has. So at every level, a
+    // read in a transaction is assumed to see only the GTIDs from the time of the snapshot.
     const snapshot = this.#snapshot;
     const isRepeatable = /repeatable/.test(this.#isolation ?? facts?.isolation ?? '');
     if (!session.isInAutocommit && usesData && request.runsSql) this.#snapshot ??= now;
@@ -170,7 +175,7 @@ export class MysqlReadProbe {
       error: error && readUtf8(error.subarray(9)),
       repeat: unfollowed ?? this.#buildSuspect(read),
       doubt: null,
-      // Names choose the write to blame, but never clear a read: under lag, it is right only if the leader gives the same rows.
+      // Table names from SQL text only choose the write to blame. Under lag, only the leader's rows can clear a read.
       guessesTables: true,
       ...(unfollowed !== null && { unfollowed }),
       rows: errno === null ? answer!.digest : null,
@@ -212,6 +217,7 @@ export class MysqlReadProbe {
   }
 }
 
+/** Announces a read, so that the check reports it if its result breaks off. The returned function withdraws that. */
 function beginRead(watch: ReadWatch, read: OpenRead): () => void {
   const { name, moment, statement, request } = read;
   const tables = mayUseData(statement, read) ? null : [];

@@ -62,7 +62,7 @@ interface OpenRead {
   hasRun: boolean;
 }
 
-/** `ask`: inside the client's pipeline of the extended protocol. `run`: with a Sync of its own, next to a Query. */
+/** How a question is sent. `ask`: inside the client's extended-protocol pipeline. `run`: with its own Sync. */
 type AskMethod = 'ask' | 'run';
 
 /** What a read has used. */
@@ -76,7 +76,7 @@ interface ReadInputs extends Pick<ReplicaRead, 'tables'>, Pick<PgStandbyFacts, '
 const reading = /^(?:select|with|values|table|\(|execute|declare|fetch|call)$/;
 /** A table, column, function, type, schema, key or right that the replica may not have yet, or has in an older form. */
 const schemaErrors = /^(?:42(?:P01|P10|P18|501|70[234]|725|80[349]|846|883)|3F000)$/;
-/** This function of the server refuses a materialized view before its first refresh. Its SQLSTATE has many other causes. */
+/** The routine that refuses a materialized view before its first refresh. The SQLSTATE has many other causes too. */
 const unrefreshedRoutine = 'ExecOpenScanRelation';
 /** Old rows can cause these, as with `SELECT INTO STRICT` or a division by a count. */
 const dataErrors = /^(?:21|22|P0)/;
@@ -89,7 +89,7 @@ export class PgReadProbe {
   readonly #exchange: PgExchange;
   readonly #rows = new PgRowDigest();
   readonly #portals = new WeakMap<PgNamed, OpenRead>();
-  /** The cursors whose DECLARE was judged as a read. It stands for each of their FETCHes. */
+  /** The cursors whose DECLARE was judged as a read, so that their FETCHes are not judged again. */
   readonly #cursors = new Set<string>();
   #last: OpenRead | null = null;
   /** The server is no standby, or has refused a question. */
@@ -113,7 +113,7 @@ export class PgReadProbe {
     return host.reads !== undefined && (role === undefined ? this.#last === null : role === 'off');
   }
 
-  /** Version 13 does not report its role, so the first question finds it out. */
+  /** The check is on, and the server may be a standby. PostgreSQL 13 does not report its role: a question finds out. */
   get isOn(): boolean {
     const { host, session } = this.#exchange;
     return host.reads !== undefined && !this.#isOff && session.reported.get('in_hot_standby') !== 'off';
@@ -128,8 +128,9 @@ export class PgReadProbe {
   }
 
   /**
-   * Whether the statement is a read that works the same between questions. The probe asks only next to a read, which takes
-   * a snapshot anyway, so SET TRANSACTION still works. `hasNeighbours`: its Query has more statements, which form a block.
+   * Whether the statement is a read that behaves the same with questions around it. Other statements get no questions,
+   * because a question takes the snapshot, after which SET TRANSACTION would fail. `hasNeighbours`: its Query has more
+   * statements, which form an implicit transaction block.
    */
   watches(statement: PgStatement | undefined, hasNeighbours = false): statement is PgStatement {
     if (statement === undefined || !this.#isRead(statement)) return false;
@@ -221,7 +222,7 @@ export class PgReadProbe {
     return reading.test(words[0]!);
   }
 
-  /** This asks before the read, because a later question could see a commit that the read did not. Null: it cannot be judged. */
+  /** Asks before the read, as a later question could see a commit that the read did not. Null: it is not judged. */
   *#open(statement: PgStatement, method: AskMethod): PgSteps<OpenRead | null> {
     const { host, session } = this.#exchange;
     const watch = host.reads;

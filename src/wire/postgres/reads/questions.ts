@@ -62,8 +62,9 @@ export const pgReadTablesQuestion = askForPgTables(
 
 /**
  * The relations whose changes are no commits of the program: materialized views (`m`), foreign tables (`f`) and sequences
- * (`S`). Each row has a kind, whether the session has locked it, and its name. Most databases have sequences, so only locked ones count.
- * A row `d` says that the database has `dblink`, which only the definitions of a read can show.
+ * (`S`). Each row has a kind, whether the session has locked it, and its name. Most databases have sequences, so only
+ * locked ones count. A row `d` says that the database has `dblink`. No lock shows its use, so that row makes the probe
+ * look for it in the views and functions of the read.
  */
 export const pgUnfollowedQuestion = `select relkind, relation is not null, ${inHex('relname')} from pg_catalog.pg_class
   left join pg_catalog.pg_lock_status() on relation ${op('=')} oid and pid ${op('=')} pg_catalog.pg_backend_pid()

@@ -18,7 +18,7 @@ const quotedName = /"((?:[^"]|""){1,63})(?="(?!"))/g;
 export class PgSources {
   /** The statement, and then the definitions. */
   readonly texts: string[] = [];
-  /** A clause that says why the leader must not run the statement. */
+  /** Why the leader must not run the statement, in words for users; null if it is safe. */
   danger: string | null = null;
   /** An exception handler releases the locks of its block, so the locks may not show all tables. */
   hidesTables = false;
@@ -59,7 +59,7 @@ export class PgSources {
 
   /** False if the function may have effects that replab cannot see. `mayAct`: it is volatile, and not known as harmless. */
   #addFunction(definition: string, mayAct: boolean): boolean {
-    // A trigger often has the name of a table or column, and no read can call it.
+    // A trigger function is found by mistake if it is named like a table or column. No read can call it.
     if (/^ RETURNS trigger$/m.test(definition)) return true;
     const language = /^ LANGUAGE (\S+)$/m.exec(definition)?.[1];
     if (language !== 'sql' && language !== 'plpgsql')
@@ -70,6 +70,7 @@ export class PgSources {
       .filter((token) => !isPgSpace(token) && !/['"]$/.test(token))
       .join(' ');
     this.hidesTables ||= /\bexception when\b/i.test(words);
+    // EXECUTE runs SQL that the text does not show, and the others can act even in a read-only transaction.
     return !/\b(?:execute|copy|analy[sz]e|checkpoint|cluster|reindex)\b/i.test(words);
   }
 
