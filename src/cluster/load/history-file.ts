@@ -7,7 +7,7 @@
  * So the order of the lines is real-time order. However the process ends, the file is a valid history, except that its last
  * line may be torn. The header's `appended` tells readers to skip such a line. A full disk makes the methods throw.
  */
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { stateFileError } from '../control/errors/errors.ts';
 import { logLine } from '../../verify/history/logs.ts';
 import type { Header, LogRecord, Operation, OperationOutcome } from '../../verify/history/operation.ts';
@@ -140,7 +140,9 @@ export class HistoryFile {
     this.#lines = '';
     if (lines === '' || this.#failure !== null) return;
     try {
-      this.#writtenBytes += writeSync(this.#file, lines);
+      // Not `writeSync`: on a disk that fills up, it writes a part of the text and reports no error.
+      writeFileSync(this.#file, lines);
+      this.#writtenBytes += Buffer.byteLength(lines);
     } catch (error) {
       this.#failure = stateFileError(this.path, error);
     }

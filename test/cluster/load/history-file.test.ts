@@ -1,10 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { HistoryMistake } from '../../../src/verify/history/mistake.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { HistoryFile } from '../../../src/cluster/load/history-file.ts';
+import { installed } from '../../support/installed.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 const header = {
@@ -66,6 +68,21 @@ describe('a history that is written as it happens', () => {
     const text = '{"schema":"replab.history/1"}\n{"type":"invoke","process":0,"f":"rea';
     expect(() => readHistory(text)).toThrow(HistoryMistake);
   });
+
+  test.runIf(installed(['prlimit'], 'apt install util-linux'))(
+    'fails if its last lines fit only in part',
+    async () => {
+      const script = `
+      import { HistoryFile } from '${new URL('../../../src/cluster/load/history-file.ts', import.meta.url).href}';
+      const file = new HistoryFile('l1.ndjson', {}, () => 0);
+      file.begin({ process: 0, session: '0', f: 'write', key: 'x', value: 'v'.repeat(2000) });
+      file.close();`;
+      // At this size the kernel cuts a write short without an error, as it does on a disk that fills up.
+      const args = ['--fsize=1000', process.execPath, '--input-type=module', '--eval', script];
+      const ended = await execa('prlimit', args, { cwd: tempDir(), reject: false });
+      expect(ended).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('EFBIG') });
+    },
+  );
 
   test('is not written over another', () => {
     const path = join(tempDir(), 'l1.ndjson');
