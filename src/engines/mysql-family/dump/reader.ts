@@ -14,6 +14,7 @@ import { loadMysqlDumps, type MysqlDump, type MysqlDumpStatement } from './load.
 
 const dumpHeader = /^-- (?:MariaDB|MySQL) dump/m;
 const commandStart = /^(?:delimiter|use|source|system|tee|pager|connect|edit)[ \t]/i;
+/** A command of the client. Group 1 is the new delimiter, and group 2 the name of a refused command; USE has neither. */
 const lineCommand =
   /^(?:delimiter[ \t]+(\S+)|use[ \t]+(?:`[^`]+`|[^\s;`]+)(?=[ \t\r]*$)|(source|system|tee|pager|connect|edit)[ \t]+[^\s:])/i;
 
@@ -59,6 +60,7 @@ export const createDumpReader = ({
       commitsAtEnd: transactionControls === 0,
       doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
       fitsRequest: !state.needsSession && (count === 1 || (!isAdapted && isOneTransaction)),
+      // If the server refuses the file as one request, `load` may still succeed, because it rewrites some statements.
       mayLoadAfter: () => isAdapted,
     };
   },
@@ -96,6 +98,7 @@ function* splitMysqlDump(
       continue;
     }
 
+    // For a very long statement, `text` is only its start, and `whole` its range in the file.
     const { text, whole, backslash } = cursor.takeStatement(state.grammar, delimiter);
     if (backslash !== -1) throw refuseClientCommand(backslash, file.read(backslash, backslash + 2), client);
     if (text !== '') yield { ...describe({ at, text }), whole };

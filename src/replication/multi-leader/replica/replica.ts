@@ -45,17 +45,17 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     const core = this.#core;
     core.now = input.now;
     core.wall = input.wall;
-    let inRegion: readonly Effect[] = [];
+    let regionEffects: readonly Effect[] = [];
     if (input.type === 'request') this.#gate.take(this.#exchange, input.id, input.request);
     else if (input.type === 'message' && isForLeader(input.message)) this.#onMessage(input, input.message);
     else if (input.type === 'operator' && input.command.kind === 'configure')
       this.#configure(input.id, input.command);
-    else if (input.type === 'timer' && input.name === 'tick') inRegion = this.#tick();
+    else if (input.type === 'timer' && input.name === 'tick') regionEffects = this.#tick();
     else if (input.type === 'timer' && input.name === 'prepared') this.#gate.serveWaiting(this.#exchange);
-    else inRegion = this.#stepInRegion(input);
+    else regionEffects = this.#stepInRegion(input);
     if (input.type === 'start') core.timer('tick', core.now);
     if (input.type === 'appended') this.#exchange?.onAppended(input.entries);
-    return [...inRegion, ...core.takeEffects()];
+    return [...regionEffects, ...core.takeEffects()];
   }
 
   finishTurn(): void {
@@ -78,6 +78,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
       totals,
       configuration: settings.number,
       trimmed: this.#trimmed.have,
+      // The leaders that this one hears, and that have asked it for its changes.
       linked: peers
         .filter(({ isSuspected, sender }) => !isSuspected && sender.isAsked)
         .map(({ node }) => node),
@@ -101,7 +102,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
       this.#exchange = epoch === null ? null : new LeaderExchange(core, epoch);
       core.timer('tick', core.now);
     }
-    // A switchover was holding writes back, and may have ended.
+    // A switchover was holding writes back, and may have ended. `appended` comes after the commit, so it must not write.
     if (wasHolding && input.type !== 'appended') this.#gate.serveWaiting(this.#exchange);
     if (effects.some((effect) => isTrace(effect, 'rewound') || isTrace(effect, 'snapshot-installed')))
       this.#salvage.noteRewind();
@@ -136,12 +137,12 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
   /** The periodic work. As in `#stepInRegion`, the ledger saves before other parts read the store. */
   #tick(): readonly Effect[] {
     this.#exchange?.ledger.save();
-    const inRegion = this.#leadIfAlone();
+    const regionEffects = this.#leadIfAlone();
     this.#salvage.offer(this.#exchange);
     this.#exchange?.tick();
     this.#gate.serveWaiting(this.#exchange);
     this.#core.timer('tick', this.#core.now + this.#core.tickMs);
-    return inRegion;
+    return regionEffects;
   }
 
   /** The only node of a region promotes itself, even on a new disk. */
