@@ -95,14 +95,14 @@ test.for(Object.entries({ ...writesByType, mixed: fc.oneof(...Object.values(writ
     });
     const some = fc.array(fc.nat(5), { maxLength: 8 });
     const all = fc.array(fc.nat(5), { minLength: 10 });
-    const property = fc.property(steps, all, some, some, some, (made, order, ...parts) => {
+    const property = fc.property(steps, all, some, some, some, (made, order, first, second, third) => {
       const { cluster, changes, final } = makeChanges(made);
       const rules = cluster.operator.settings;
       const merge = (x: KeyAtReplica, y: KeyAtReplica): KeyAtReplica => ({
         stored: mergeKeys(x, y, rules),
         have: joinClocks(x.have, y.have),
       });
-      const [a, b, c] = parts.map((picks) => deliver(changes, picks, rules)) as [
+      const [a, b, c] = [first, second, third].map((picks) => deliver(changes, picks, rules)) as [
         KeyAtReplica,
         KeyAtReplica,
         KeyAtReplica,
