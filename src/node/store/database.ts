@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { corruptStore, toStoreError, foreignStore, StoreError } from './store-error.ts';
+import { TableConnection } from './table-connection.ts';
 
 /** `RLAB` in ASCII: the application id in the header of each database of replab. */
 export const applicationId = 0x524c4142;
@@ -31,7 +32,7 @@ export function openDatabase({ file, cluster, timeoutMs, setUp }: DatabaseOption
     if (!existsSync(file) && existsSync(`${file}-wal`)) {
       throw corruptStore(file, 'it is missing, but its write-ahead log exists');
     }
-    const sql = new DatabaseSync(file, { timeout: timeoutMs });
+    const sql = new TableConnection(file, { timeout: timeoutMs });
     try {
       const fresh = isFresh(sql, file, cluster);
       sql.exec(setUp);

@@ -11,6 +11,7 @@ import { closeSync, existsSync, openSync, readSync, rmSync, statSync, writeSync 
 import { DatabaseSync } from 'node:sqlite';
 import { kvSchema } from '../kv-rows.ts';
 import { readCommit, type Page } from '../wal-file.ts';
+import { TableConnection } from '../table-connection.ts';
 
 /**
  * The file needs no syncs, because a node writes it again from data.db after each start. The exclusive lock keeps
@@ -45,7 +46,7 @@ export class PageFile {
   open(): DatabaseSync {
     if (this.#sql !== null) return this.#sql;
     this.#restore();
-    this.#sql = new DatabaseSync(this.path);
+    this.#sql = new TableConnection(this.path);
     this.#frames = 0;
     this.#sql.exec(setUp);
     return this.#sql;

@@ -6,7 +6,7 @@
  * A *draft* (`--log-order commit`) stands for a transaction that overlaps others. It runs and is rolled back, and its later
  * commit writes its rows, if they still have their old values.
  */
-import { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { rmSync, statSync } from 'node:fs';
 import { addHash, hash48, type Hash48 } from '../../../lib/hash.ts';
 import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/log/entry.ts';
@@ -36,6 +36,7 @@ import { UserConnection, type SqlSetting } from './user-connection.ts';
 import { listSqlWarnings } from './warnings.ts';
 import { kvSchema } from '../kv-rows.ts';
 import { iterateValues } from './column-values.ts';
+import { TableConnection } from '../table-connection.ts';
 
 /** The parts of an open data.db. */
 export interface DataParts {
@@ -316,7 +317,7 @@ function withScratchCopy<T>(
 }
 
 function writeCopy(source: DatabaseSync, file: string, setting: SqlSetting): void {
-  using sql = new DatabaseSync(file, { enableForeignKeyConstraints: false });
+  using sql = new TableConnection(file, { enableForeignKeyConstraints: false });
   sql.exec(`pragma synchronous = off; begin; ${kvSchema}; ${changeTableSchema}`);
   const insert = sql.prepare('insert into kv (rowid, key, value) values (?, ?, ?)');
   for (const row of iterateValues(source.prepare('select rowid, key, value from kv'))) insert.run(...row);

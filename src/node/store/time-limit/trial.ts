@@ -2,7 +2,6 @@
  * Runs a *trial*: a client's SQL request in a child process, which can be killed if the request takes too long. A query
  * returns its rows. A write only shows that it ends in time: it is rolled back, and the node then runs it again.
  */
-import { DatabaseSync } from 'node:sqlite';
 import { logKinds, type LogFormat } from '../../../replication/log/log-kinds.ts';
 import type { SqlTables, SqlText } from '../../../replication/sql/tables.ts';
 import { refuseSqlError } from '../sql/refusal.ts';
@@ -11,6 +10,7 @@ import type { RequestValues } from '../sql/sql-functions.ts';
 import { TableCapture } from '../sql/table-capture.ts';
 import { TableTransaction } from '../sql/table-transaction.ts';
 import { UserConnection } from '../sql/user-connection.ts';
+import { TableConnection } from '../table-connection.ts';
 
 /** An SQL request, and all that another process needs to run it as the node would. */
 export interface SqlTrial {
@@ -32,7 +32,7 @@ const setUp =
 
 /** Runs the request, and never commits. */
 export function runTrial({ file, text, writes, format, node, values }: SqlTrial): TrialOutcome {
-  using sql = new DatabaseSync(file, { timeout: 5000 });
+  using sql = new TableConnection(file, { timeout: 5000 });
   if (format.kind === 'wal') sql.exec('pragma locking_mode = exclusive');
   sql.exec(`${setUp}; begin ${writes ? 'immediate' : ''}`);
   const connection = new UserConnection(sql, {

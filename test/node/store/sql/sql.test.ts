@@ -9,6 +9,20 @@ import { createPair, SqlNode } from './sql-node.ts';
 const users = 'create table users (id integer primary key autoincrement, name text unique)';
 
 describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log) => {
+  test('a rowid beyond 2^53 reaches a follower and a copy, and later writes still work', () => {
+    const [leader, follower] = createPair({ log });
+    const copy = new SqlNode('n3', { log });
+    leader.run(users);
+    leader.run("insert into users values (9007199254740993, 'a')");
+    leader.run("update users set name = 'b'");
+    expect(follower.follow(leader)).toBeNull();
+    copy.copy(leader);
+    for (const node of [leader, follower, copy]) {
+      expect(node.select('select * from users')).toEqual([[{ integer: '9007199254740993' }, 'b']]);
+      expect(node.audit()).toBeNull();
+    }
+  });
+
   test('a refused request leaves nothing, and the other writes of its turn stay', () => {
     const node = new SqlNode('n1', { log });
     node.run(users);
