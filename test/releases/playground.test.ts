@@ -27,7 +27,7 @@ function readEnd({ steps, flights, frames }: Recording): Omit<PlayedLink, 'link'
 }
 
 test('each release with a playground has links', () => {
-  expect(releases).toEqual(expect.arrayContaining(['c626d1e7']));
+  expect(releases).toEqual(expect.arrayContaining(['c626d1e7', '73d7577c']));
 });
 
 describe.for(releases)('the links of %s', (release) => {

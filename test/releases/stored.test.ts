@@ -32,7 +32,15 @@ async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: s
 
 test('each release has stored data', () => {
   expect(releases).toEqual(
-    expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8', 'c626d1e7']),
+    expect.arrayContaining([
+      'f0f1354',
+      '56eacdda',
+      '8c23857c',
+      'f1502d59',
+      '53dd1ea8',
+      'c626d1e7',
+      '73d7577c',
+    ]),
   );
 });
 

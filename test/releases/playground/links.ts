@@ -2,7 +2,7 @@
  * A link to the playground outlives the page that wrote it. This file lets a release's page write links in Chromium, opens
  * each in a new tab, and records what that shows at the end:
  *
- *     { "link": "v=0.5.0-1f3a9c&up=--mode+single-leader+--nodes+2&do=put+k+a&do=12~kill+n1&do=promote+n2",
+ *     { "link": "v=2&up=--mode+single-leader+--nodes+2&do=put+k+a&do=12~kill+n1&do=promote+n2&outcome=1f3a9c",
  *       "story": ["put k a ok LOST", "kill n1", "promote n2"], "values": ["a", "nothing"] }
  */
 import { mkdtempSync, writeFileSync } from 'node:fs';
@@ -52,8 +52,7 @@ async function openLink(browser: Browser, url: string, link: string): Promise<Pa
 async function listGallery(browser: Browser, url: string): Promise<string[]> {
   await using page = await openLink(browser, url, '');
   return await page.evaluate<string[]>(
-    // 0.5.0 has a select in place of the cards.
-    `[...document.querySelectorAll('.gallery :is(a, optgroup option)')].map((card) => card.dataset.open ?? card.value)`,
+    `[...document.querySelectorAll('.gallery a')].map((card) => card.dataset.open)`,
   );
 }
 

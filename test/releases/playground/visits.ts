@@ -83,6 +83,23 @@ export const visits: readonly Visit[] = [
   visit('--mode leaderless --nodes 5 --w 4 --r 5', ['put k a', 'kill n5', 'put k b'], 'n1 > Read'),
   visit('--mode leaderless --nodes 5 --w 5 --r 4', ['put k a', 'kill n5', 'put k b'], 'n1 > Read'),
 
+  // What a visitor types: values with spaces and quotes, a title and a note.
+  visit(
+    '',
+    ["put color 'dark red'", String.raw`put color 'Ann'\''s'`, "put color 'ö 1%+&#~'", 'kill n3'],
+    'n2 > Read',
+  ),
+  {
+    opens: new URLSearchParams({
+      up: '',
+      title: 'Too soon? 早い',
+      note: 'Line 1 & 2.\n<b>100%</b> ~ #1',
+      do: 'put k a',
+    }).toString(),
+    clicks: ['n3 > Read'],
+  },
+  visit('--mode multi-leader --conflict lww-wall --max-skew 1h', concurrentWrites, 'n1 > Read'),
+
   // Timed commands and dropped messages, in each mode.
   visit('', ['put k a', '12~kill n1', 'promote n2'], 'n2 > Read'),
   visit('', ['put k a'], 'Step > n3 > Read'),
