@@ -15,7 +15,6 @@ import {
 import { leaderlessConditions } from './leaderless/client/conditions.ts';
 import type { ClientKind } from '../cluster/client/client-rules.ts';
 import { leaderConditions } from './single-leader/client/conditions.ts';
-import { findHalt } from '../cluster/client/servers/halts.ts';
 import { trapCondition } from '../cluster/client/trap-condition.ts';
 
 /** The conditions that `wait` knows. */
@@ -90,9 +89,11 @@ function notEqual(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | nu
   if (difference === null)
     return unmet(null, `the mode ${snapshot.mode} does not say whether the nodes have the same data`);
   if (difference === '') return unmetIfOutdated(snapshot);
-  // A supervisor of 56eacdda names no node, and more time does not help one that has halted.
-  const node = differenceAt ?? up.find((one) => findHalt(one) !== null)?.id ?? null;
-  return { text: difference, node, needsRepair: rules.needsRepair?.(snapshot) === true };
+  return {
+    text: difference,
+    node: differenceAt ?? null,
+    needsRepair: rules.needsRepair?.(snapshot) === true,
+  };
 }
 
 function isUp(up: readonly NodeView[], endpoint: string): boolean {

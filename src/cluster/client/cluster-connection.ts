@@ -3,8 +3,8 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { attach, helloMs, onlyCluster } from '../state/attach.ts';
 import { readRecord } from '../state/cluster-record.ts';
 import type { RequestOptions } from '../control/client.ts';
-import { ReplabError } from '../control/errors/errors.ts';
 import type { Method, Methods } from '../control/message.ts';
+import { requireSameVersion } from '../state/same-version.ts';
 import { stateRoot } from '../state/state-dir.ts';
 import type { Attachment } from '../state/attachment.ts';
 import type { ClientKind } from './client-rules.ts';
@@ -61,41 +61,43 @@ export interface OpenOptions {
 
 /**
  * Connects to a cluster's supervisor. Throws ReplabError: `no-cluster`, `several-clusters` without a name;
- * `no-such-cluster`, `cluster-kept`, `supervisor-gone`, `unresponsive` with one.
+ * `no-such-cluster`, `cluster-kept`, `supervisor-gone`, `unresponsive`, `runs-older` with one.
  */
 export async function connectCluster(
   { name, signal, progress, warn, root = stateRoot(), withinMs }: OpenOptions,
   loadKind: (spec: ClusterSpec) => Promise<ClientKind>,
 ): Promise<ClusterConnection> {
-  const { client, spec, incarnation, unnamedIncarnation, dir, attached, isOutdated } = await attach(
+  const { client, record, dir } = await attach(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs ?? helloMs),
     signal,
   );
-  if (isOutdated) {
-    client.close();
-    throw new ReplabError('runs-older', { cluster: spec.name });
-  }
-  const kind = await loadKind(spec).catch((error: unknown) => {
+  const { spec } = record;
+  let kind: ClientKind;
+  try {
+    requireSameVersion(record);
+    kind = await loadKind(spec);
+  } catch (error) {
     client.close();
     throw error;
-  });
+  }
+
   const withSignal = signal === undefined ? {} : { signal };
   return {
     name: spec.name,
     spec,
     kind,
     dir,
-    attached,
+    attached: record.attached,
     progress,
     warn,
     signal,
     timeoutMs: withinMs,
-    unnamedIncarnation,
+    unnamedIncarnation: record.unnamedLife,
     incarnation() {
       const now = readRecord(dir);
-      return now.type === 'record' ? now.record.life : incarnation;
+      return now.type === 'record' ? now.record.life : record.life;
     },
     request: (method, params, options = {}) => client.request(method, params, { ...withSignal, ...options }),
     freshSnapshot: () => client.request('snapshot', { fresh: true }, withSignal),

@@ -3,13 +3,13 @@
  * supervisor (the cluster's background process) is alive, and greets it on its control socket with the cluster's token.
  * The lists of `ls` and `doctor` are here too.
  *
- * This is not `replab attach`, which watches servers that run elsewhere. The fields `attached` and `isAttached` are about that.
+ * This is not `replab attach`, which watches servers that run elsewhere. The field `isAttached` is about that.
  */
 import type { ClusterSpec } from '../../model/spec.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { waitable } from '../../lib/duration.ts';
 import { connectControl, type ControlClient } from '../control/client.ts';
-import { isRunByFirstRelease, readRecord, type ClusterRecord, type ReadRecord } from './cluster-record.ts';
+import { readRecord, type ClusterRecord, type ReadRecord } from './cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { labRoots } from './lab-cluster.ts';
 import { isAlive, processStateOf } from '../os/process-identity.ts';
@@ -25,16 +25,10 @@ import {
 
 /** A connection to a cluster whose supervisor has answered. */
 export interface Attached {
-  /** Only for a cluster that runs elsewhere. */
-  readonly attached: ClusterRecord['attached'];
   readonly client: ControlClient;
-  readonly spec: ClusterSpec;
-  /** The id of its data at the time of attaching. Each `reset` draws a new one. */
-  readonly incarnation: string;
-  readonly unnamedIncarnation: ClusterRecord['unnamedLife'];
+  /** The cluster's record at the time of attaching. */
+  readonly record: ClusterRecord;
   readonly dir: string;
-  /** The supervisor is one of the first release, whose snapshots have another form. */
-  readonly isOutdated: boolean;
 }
 
 /** A supervisor that needs longer to listen, or to answer `hello`, is `unresponsive`. It is not dead, so nothing is changed. */
@@ -70,15 +64,7 @@ export async function attach(
     isDone: (seen) => seen.client !== null,
   });
   if (client === null) throw unresponsiveError(name, record, deadlineMs);
-  return {
-    client,
-    dir,
-    spec: record.spec,
-    incarnation: record.life,
-    unnamedIncarnation: record.unnamedLife,
-    attached: record.attached,
-    isOutdated: isRunByFirstRelease(record),
-  };
+  return { client, record, dir };
 }
 
 /** Null when no process listens on the socket. */

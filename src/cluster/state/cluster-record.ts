@@ -156,11 +156,6 @@ function hashToken(token: string): string {
   return createHash('sha256').update(`replab mark ${token}`).digest('hex').slice(0, 16);
 }
 
-/** Each later release writes `recording` when it starts a cluster. */
-export function isRunByFirstRelease(record: ClusterRecord): boolean {
-  return record.unnamedLife !== undefined && record.recording === undefined && record.phase === 'ready';
-}
-
 export function readRecord(dir: string): ReadRecord {
   let text: string;
   try {

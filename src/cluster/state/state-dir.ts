@@ -73,7 +73,7 @@ export const paths = {
   /** A node's disk. Each new empty disk gets a new directory. */
   nodeData: (dir: string, node: NodeId, disk: DiskId): string =>
     join(dir, 'nodes', node, `disk-${incarnationOf(disk)}`),
-  /** The disks to which `reset` returns. They are inside `nodes`, so that `down` of every release removes them. */
+  /** The disks to which `reset` returns. They are inside `nodes`, so they are removed with the nodes' data. */
   baseline: (dir: string): string => join(dir, 'nodes', 'baseline'),
   baselineDisk: (dir: string, node: NodeId): string => join(paths.baseline(dir), node),
   /** Contains the disks of a node, and its saved copies. */

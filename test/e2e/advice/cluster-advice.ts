@@ -33,9 +33,10 @@ async function damageStore(user: User): Promise<void> {
   for (const name of readdirSync(dir)) writeFileSync(join(dir, name), 'scratched');
 }
 
-/** The record of a cluster that f0f1354 runs. */
+/** The record of a cluster that 0.6.0 has started. */
 function ageRecord({ shell }: User): Promise<void> {
-  const record = { ...recordIn(shell.env, 'c1'), life: undefined, recording: undefined };
+  const present = recordIn(shell.env, 'c1');
+  const record = { ...present, recording: { ...present.recording, version: '0.6.0' } };
   return writeFile(join(clusterDirIn(shell.env, 'c1'), 'cluster.json'), JSON.stringify(record));
 }
 

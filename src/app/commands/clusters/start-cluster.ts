@@ -1,8 +1,5 @@
-import {
-  isRunByFirstRelease,
-  readRecord,
-  type ClusterRecord,
-} from '../../../cluster/state/cluster-record.ts';
+import { readRecord, type ClusterRecord } from '../../../cluster/state/cluster-record.ts';
+import { requireSameVersion } from '../../../cluster/state/same-version.ts';
 import { summarizeClusters, type ClusterSummary } from '../../../cluster/state/attach.ts';
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
@@ -62,7 +59,10 @@ export async function startCluster(
   const read = readRecord(dir);
   const kept = read.type === 'record' ? read.record : null;
   // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
-  if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
+  if (running !== undefined) {
+    if (kept !== null) requireSameVersion(kept);
+    throw refuseRunning(running);
+  }
   const program = chooseProgram(context, options, kept?.spec ?? null);
   const chosen = program === null ? options : { ...options, engine: programEngineName };
   const kind = chooseKind(name, chosen, kept?.spec ?? null);
@@ -217,13 +217,12 @@ async function withSettings(
 }
 
 /** The error names the mode and the engine, because the user may have asked for others. */
-function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
+function refuseRunning({ name, spec }: ClusterSummary): ReplabError {
   const database = findEngine(spec?.engine ?? '')?.productTitle;
   return new ReplabError('cluster-exists', {
     cluster: name,
     mode: spec?.mode ?? null,
     ...(database && { database }),
-    ...(isOutdated && { isOutdated }),
   });
 }
 

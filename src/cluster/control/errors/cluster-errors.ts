@@ -198,15 +198,13 @@ export const clusterErrors = {
   ),
 
   // Clusters and their supervisor.
-  'cluster-exists': defineError<'mode' | 'database' | 'isOutdated'>(
+  'cluster-exists': defineError<'mode' | 'database'>(
     refused,
     (f) => `Cluster ${f.cluster} is already up.`,
     (f) =>
       `${f.mode ? `It ${f.database ? `runs ${f.database} in` : 'has'} the mode ${f.mode}. ` : ''}A name belongs to one cluster at a time.`,
     (f) =>
-      f.isOutdated === true
-        ? `An earlier release runs it. Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
-        : `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
+      `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
   ),
   'kept-differs': defineError<'field' | 'kept' | 'asked' | 'origin'>(
     refused,

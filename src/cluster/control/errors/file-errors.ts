@@ -52,15 +52,16 @@ export const fileErrors = {
     (f) => `The data of ${f.cluster} were written by an earlier replab.`,
     (f) => detail(f, 'This one cannot read them.'),
     (f) =>
-      // Only `up` migrates. A node meets older data if replab was upgraded while its cluster ran.
+      // Only `up` migrates. A node meets older data if a clone was rebuilt while its cluster ran.
       f.starting !== true
         ? `Start the cluster again, which migrates its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
         : `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build: it was not a release, so there is no migration.`,
   ),
-  'runs-older': defineError(
+  'runs-older': defineError<'version'>(
     refused,
-    (f) => `An earlier release of replab runs ${f.cluster}.`,
-    'This one can end the cluster, but cannot work with its processes.',
+    (f) => `Another version of replab has started the cluster ${f.cluster}.`,
+    (f) =>
+      `The cluster runs replab ${f.version}, and this is ${packageJson.version}. This version can only take it down.`,
     (f) => `Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`,
   ),
   'not-written': defineError<'what'>(

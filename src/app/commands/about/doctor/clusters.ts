@@ -2,6 +2,7 @@ import { greetClusters, type ClusterSummary } from '../../../../cluster/state/at
 import { readRecord } from '../../../../cluster/state/cluster-record.ts';
 import { isAlive } from '../../../../cluster/os/process-identity.ts';
 import { keepCluster, processesOf } from '../../../../cluster/state/leftovers.ts';
+import { findOtherVersion } from '../../../../cluster/state/same-version.ts';
 import { count } from '../../../../lib/text.ts';
 import type { Check, MachineFinding } from './check.ts';
 
@@ -16,7 +17,7 @@ export const clustersCheck: Check = {
 };
 
 function clusterFinding(root: string, summary: ClusterSummary): MachineFinding {
-  const { name, state, spec, pid } = summary;
+  const { name, state, pid } = summary;
   switch (state) {
     case 'kept':
       return { level: 'ok', ...keptCluster(name) };
@@ -30,20 +31,31 @@ function clusterFinding(root: string, summary: ClusterSummary): MachineFinding {
         up: name,
       };
     default:
-      return {
-        level: 'running',
-        what: `${name} is ${state}, with ${count(spec?.nodes.length ?? 0, 'node')}${loadsOf(summary)}.`,
-        fix: `\`replab down -c ${name}\` ends it.`,
-        up: name,
-      };
+      return runningFinding(summary);
   }
 }
 
-/** The number of loads that run in the background. */
-function loadsOf({ dir }: ClusterSummary): string {
+function runningFinding({ name, state, spec, dir }: ClusterSummary): MachineFinding {
   const read = readRecord(dir);
-  const loads = read.type === 'record' ? (read.record.loads ?? []).filter(isAlive).length : 0;
-  return loads === 0 ? '' : ` and ${count(loads, 'load')}`;
+  const record = read.type === 'record' ? read.record : null;
+
+  const otherVersion = record && findOtherVersion(record);
+  if (otherVersion !== null)
+    return {
+      level: 'running',
+      what: `${name} runs replab ${otherVersion}, so this version can only take it down.`,
+      fix: `\`replab down --keep -c ${name}\`, then \`replab up -c ${name}\` starts it again with its data.`,
+      up: name,
+    };
+
+  const loadCount = (record?.loads ?? []).filter(isAlive).length;
+  const loads = loadCount === 0 ? '' : ` and ${count(loadCount, 'load')}`;
+  return {
+    level: 'running',
+    what: `${name} is ${state}, with ${count(spec?.nodes.length ?? 0, 'node')}${loads}.`,
+    fix: `\`replab down -c ${name}\` ends it.`,
+    up: name,
+  };
 }
 
 function keptCluster(name: string): { readonly what: string; readonly fix: string } {
