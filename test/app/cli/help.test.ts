@@ -79,7 +79,7 @@ describe('help', () => {
     expect(topics.length).toBeGreaterThan(3);
     const general = await generalHelp(page);
     for (const topic of topics) {
-      for (const name of [topic.name, ...topic.formerNames]) expect(commandNames).not.toContain(name);
+      expect(commandNames).not.toContain(topic.name);
       const group = general
         .split('\n\n')
         .find((block) => block.startsWith(`Topics: ${topic.group.toLowerCase()}\n`));

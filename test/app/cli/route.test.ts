@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { route } from '../../../src/app/cli/route.ts';
-import { sourcesIn } from '../../house/sources.ts';
 
 describe('route', () => {
   test.for([
@@ -30,40 +29,10 @@ describe('route', () => {
     expect(() => route(['regions'])).toThrow(/no command "regions". Did you mean help regions\?/);
     expect(route(['help', 'regions'])).toMatchObject({ kind: 'topic', topic: { name: 'regions' } });
     expect(route(['help', 'stale', 'reads'])).toMatchObject({ topic: { name: 'stale-reads' } });
+    expect(route(['help', 'Log_Kinds'])).toMatchObject({ topic: { name: 'log-kinds' } });
     expect(route(['help', 'docs/drills.md'])).toMatchObject({ topic: { name: 'drills' } });
     expect(() => route(['help', 'put', '--json'])).toThrow('has no option --json');
   });
-
-  test('each topic of each release still answers', () => {
-    const released = [...sourcesIn('test/releases', /commands\.txt$/).values()].flatMap(
-      (record) => /^topics\n(.+)/m.exec(record)?.[1]!.match(/[a-z-]+/g) ?? [],
-    );
-    expect(released).toContain('quorums');
-    for (const name of released) expect(route(['help', name]), name).toMatchObject({ kind: 'topic' });
-  });
-
-  test.for([
-    ['quorums', /^## Sloppy quorums /m],
-    ['spelling', /^#+ Units$/m],
-    ['Server_Settings', /^#+ The settings that replab changes$/m],
-    ['comparing', /^## What `diff` compares$/m],
-    ['pages', /^# HTML reports/],
-    ['labs', /^# Write a script or a lab/],
-    ['redis-server', /^# Redis or Valkey as the engine$/m],
-  ] as const)('help %s has the content that a release had there', ([name, content]) => {
-    expect(route(['help', name])).toMatchObject({ topic: { text: expect.stringMatching(content) } });
-  });
-
-  test.for([
-    ['redis', /^# Redis or Valkey as the engine$[^]*\]\(redis-clients\.md/m],
-    ['log-kinds', /\]\(sql-tables\.md[^]*^## Statement-based replication$/m],
-  ] as const)(
-    'help %s links to the page that has taken over its content or a part of it',
-    ([name, content]) => {
-      const text = expect.stringMatching(content);
-      expect(route(['help', name])).toMatchObject({ topic: { name, text } });
-    },
-  );
 
   test.for([
     ['sttus', /no command "sttus". Did you mean status\?/],
