@@ -10,11 +10,10 @@ import { readCommands } from './interface/commands.ts';
 import { readDeclaredJson } from './interface/declared.ts';
 import { keepLabs } from './interface/labs.ts';
 import { findLibraryEntry, readLibraryTypes } from './interface/library.ts';
-import { knowsLine, listProjects, recordPrograms } from './interface/programs.ts';
-import type { InterfaceRecord } from './interface/record.ts';
+import { programLines, recordPrograms } from './interface/programs.ts';
 import { recordLinks } from './playground/links.ts';
-import { listReleases } from './releases.ts';
-import { listAcceptedFiles, makeAcceptedFile } from './stored/accepted-results.ts';
+import { findInterfaceFolder, listReleases } from './releases.ts';
+import { failingLines, makeAcceptedFile } from './stored/accepted-results.ts';
 import { makeStoredData } from './stored/make.ts';
 import { makeOptionsFile } from './stored/options-file.ts';
 
@@ -48,13 +47,12 @@ async function addRelease(): Promise<void> {
   process.env['XDG_STATE_HOME'] = join(scratch, 'state');
   mkdirSync(folder, { recursive: true });
   const wants = (part: string): boolean => (values.only ?? part) === part;
-  const commands = await readCommands(checkout);
-  if (wants('interface')) await recordInterface(checkout, commands, join(folder, 'interface'));
+  if (wants('interface')) await replaceInterface(checkout, name);
   if (wants('stored')) await makeStoredData(checkout, folder);
   if (wants('accepted'))
-    for (const file of listAcceptedFiles(commands)) await makeAcceptedFile(checkout, folder, file, scratch);
-  if (wants('options') && knowsLine(commands, 'init')) await makeOptionsFile(checkout, folder, scratch);
-  if (wants('playground') && knowsLine(commands, 'playground')) await recordLinks(checkout, folder, scratch);
+    for (const file of Object.keys(failingLines)) await makeAcceptedFile(checkout, folder, file, scratch);
+  if (wants('options')) await makeOptionsFile(checkout, folder, scratch);
+  if (wants('playground')) await recordLinks(checkout, folder, scratch);
   process.stdout.write(`Wrote ${relative(root, folder)}. Commit it.\n`);
 }
 
@@ -71,9 +69,11 @@ function git(cwd: string, ...args: readonly string[]): string {
   return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe' }).trim();
 }
 
-async function recordInterface(checkout: string, commands: InterfaceRecord, folder: string): Promise<void> {
+/** Records the interface of this release, and removes that of the release before it. */
+async function replaceInterface(checkout: string, release: string): Promise<void> {
+  const folder = findInterfaceFolder(release);
   const records = {
-    commands,
+    commands: await readCommands(checkout),
     declared: readDeclaredJson(checkout),
     library: readLibraryTypes(findLibraryEntry(checkout, 'types')),
     answers: recordAnswers(await collectAnswers(checkout)),
@@ -82,8 +82,11 @@ async function recordInterface(checkout: string, commands: InterfaceRecord, fold
   for (const [name, record] of Object.entries(records))
     writeFileSync(join(folder, `${name}.txt`), record.format());
   keepLabs(checkout, folder);
-  for (const project of listProjects(commands)) {
+  for (const project of Object.keys(programLines)) {
     const record = await recordPrograms(checkout, project, scratch);
     writeFileSync(join(folder, `programs-${project}.txt`), record.format());
   }
+
+  for (const other of listReleases())
+    if (other !== release) rmSync(findInterfaceFolder(other), { recursive: true, force: true });
 }

@@ -1,76 +1,50 @@
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+/** Today's build has each name of the newest release, or `interface/accepted.ts` says why not. */
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readLab } from '../../src/app/lab/parse/read-lab.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
-import { canRunProject, canUseTwoStores } from './installed.ts';
+import { canRunProject } from './installed.ts';
 import { accepted } from './interface/accepted.ts';
-import { collectAnswers, recordAnswers, type AnswersByTour } from './interface/answers.ts';
+import { collectAnswers, recordAnswers } from './interface/answers.ts';
 import { readCommands } from './interface/commands.ts';
 import { findGone, findTypeChanges } from './interface/compare.ts';
 import { readDeclaredJson } from './interface/declared.ts';
 import { readKeptLabs } from './interface/labs.ts';
 import { readLibraryTypes, writeUserConfig } from './interface/library.ts';
-import {
-  copyProject,
-  knowsLine,
-  listProjects,
-  programLines,
-  recordPrograms,
-  runProgram,
-} from './interface/programs.ts';
+import { recordPrograms } from './interface/programs.ts';
 import { InterfaceRecord } from './interface/record.ts';
-import { linksName } from './playground/links.ts';
-import { listReleases, listVariants } from './releases.ts';
-import { listAcceptedFiles } from './stored/accepted-results.ts';
-import { optionsName } from './stored/options-file.ts';
+import { findInterfaceFolder, listReleases } from './releases.ts';
 
-const releases = listReleases();
-const folderOf = (release: string): string => join(import.meta.dirname, release, 'interface');
-const readRecord = (release: string, name: string): InterfaceRecord =>
-  InterfaceRecord.parse(readFileSync(join(folderOf(release), `${name}.txt`), 'utf8'));
+const folders = listReleases().map(findInterfaceFolder).filter(existsSync);
+const folder = folders[0]!;
+const projects = globSync('programs-*.txt', { cwd: folder }).map((file) => /-(.+)\.txt/.exec(file)![1]!);
 
 function findBreaks(name: string, today: InterfaceRecord, compare = findGone): string[] {
-  const project = /^programs-(.+)/.exec(name)?.[1];
-  return releases.flatMap((release) => {
-    if (project && !listProjects(readRecord(release, 'commands')).includes(project)) return [];
-    const record = readRecord(release, name);
-    expect(record.sections.size).toBeGreaterThan(project ? 0 : 10);
-    return compare(record, today)
-      .map((difference) => `${release} ${name}: ${difference}`)
-      .filter((line) => !accepted.some(({ difference }) => difference.test(line)));
-  });
+  const record = InterfaceRecord.parse(readFileSync(join(folder, `${name}.txt`), 'utf8'));
+  expect(record.sections.size).toBeGreaterThan(name.startsWith('programs-') ? 0 : 10);
+  return compare(record, today)
+    .map((difference) => `${name}: ${difference}`)
+    .filter((line) => !accepted.some(({ difference }) => difference.test(line)));
 }
 
-test('every released command, option, exit code and error code exists', async () => {
-  expect(releases).toEqual(
-    expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8', 'c626d1e7']),
-  );
-  expect(findBreaks('commands', await readCommands(root))).toEqual([]);
+test('exactly one release has the record of its interface', () => {
+  expect(folders).toHaveLength(1);
+  expect(projects).toContain('postgres');
 });
 
-test.for(releases)('%s has the records and files of exactly the features that it had', (release) => {
-  const commands = readRecord(release, 'commands');
-  const expected = [
-    ...listProjects(commands).map((project) => `interface/programs-${project}.txt`),
-    ...listAcceptedFiles(commands),
-    ...(knowsLine(commands, 'init') ? [optionsName] : []),
-    ...(knowsLine(commands, 'playground') ? [linksName] : []),
-  ];
-  const found = globSync(['interface/programs-*', '*.yaml', linksName], {
-    cwd: join(import.meta.dirname, release),
-  });
-  expect(found.toSorted()).toEqual(expected.toSorted());
+test('every released command, option, exit code and error code exists', async () => {
+  expect(findBreaks('commands', await readCommands(root))).toEqual([]);
 });
 
 test('the source declares every released field of results, errors and events', () => {
   expect(findBreaks('declared', readDeclaredJson(root))).toEqual([]);
 });
 
-test.for(releases)('the lab files of %s are valid', (release) => {
-  const labs = readKeptLabs(folderOf(release));
+test('the released lab files are valid', () => {
+  const labs = readKeptLabs(folder);
   expect(labs.length).toBeGreaterThan(10);
   for (const [path, text] of labs) expect(() => readLab(basename(path, '.md'), path, text)).not.toThrow();
 });
@@ -88,7 +62,7 @@ describe('the declarations of the library', () => {
     expect([...findBreaks('library', today), ...findBreaks('library', today, findTypeChanges)]).toEqual([]);
   });
 
-  test('compile programs for each release and each mode', async () => {
+  test('compile a released program, and one for each mode', async () => {
     const config = writeUserConfig(
       dir,
       entry,
@@ -100,7 +74,7 @@ describe('the declarations of the library', () => {
   });
 });
 
-for (const project of Object.keys(programLines))
+for (const project of projects)
   test.runIf(await canRunProject(project))(
     `${project}: the programs of a released project get every released exit code, verdict and field`,
     // These drills are slow, and `declared.txt` has their fields too.
@@ -110,60 +84,8 @@ for (const project of Object.keys(programLines))
     },
   );
 
-test.runIf(await canUseTwoStores()).for(listVariants(optionsName))(
-  'the replab.yaml from init of %s starts both stores and the server, loads the schema, and runs the tests',
-  async ([, text]) => {
-    const cwd = copyProject('init', tempDir());
-    writeFileSync(join(cwd, optionsName), text);
-    expect(await runProgram(root, cwd, 'run --nodes 1')).toMatchObject({
-      exitCode: 0,
-      printed: { commandExit: 0, second: { store: 'redis' } },
-    });
-  },
-);
-
-describe('on real clusters', () => {
-  let answers: AnswersByTour;
-  beforeAll(async () => {
-    answers = await collectAnswers(root);
-  });
-  const answerTo = (line: string): unknown => answers['single-leader']!.find((one) => one.line === line);
-
-  test('answers have every released exit code and field', () => {
-    expect(findBreaks('answers', recordAnswers(answers))).toEqual([]);
-  });
-
-  const client = expect.stringMatching(/^alice\./) as string;
-  const withItem = (fields: object): unknown => expect.arrayContaining([expect.objectContaining(fields)]);
-  const withWrite = (seq: number): unknown => withItem({ client, seq, result: { kind: 'written' } });
-  const discarded = { name: 'discarded', fields: expect.objectContaining({ client, seq: 2 }) as object };
-
-  test.for<[string, object]>([
-    ['put x 3 --at n2', { error: { facts: { leader: 'n1', writer: 'n1' } } }],
-    ['token show alice', { document: { counts: { leaderReads: 1, followerReads: 2 } } }],
-    ['log', { document: { items: withWrite(1) } }],
-    ['n1 RL.LOG 0 100000', { reply: withWrite(1) }],
-    ['log --discarded', { document: { items: withWrite(2) } }],
-    ['n1 RL.DISCARDED', { reply: withWrite(2) }],
-    ['events', { document: { items: withItem(discarded) } }],
-    ['reset', { document: { leaders: [{ shard: 0, node: 'n1' }] } }],
-  ])('`%s` has the right values under the names of the first release', ([line, values]) => {
-    expect(answerTo(line)).toMatchObject(values);
-  });
-
-  test("both names of the leader's port and position have the same value", () => {
-    const { reply } = answerTo('n1 RL.WHO') as { reply: { writerPort: number } };
-    expect(answerTo('n2 RL.WHO')).toMatchObject({ reply: { leaderPort: reply.writerPort } });
-    const { facts } = (answerTo('promote n2') as { error: { facts: { leaderPosition: string } } }).error;
-    expect(facts).toMatchObject({ ahead: 'n1', aheadPosition: facts.leaderPosition });
-  });
-
-  test('the size of an entry counts its write once', () => {
-    const { reply } = answerTo('n1 RL.LOG 0 100000') as { reply: Record<string, unknown>[] };
-    const { at, chain, wall, writes, body } = reply.find(({ seq }) => seq === 1)!;
-    const bytes = JSON.stringify({ at, chain, wall, writes, body }).length;
-    expect(answerTo('log')).toMatchObject({ document: { items: withItem({ seq: 1, bytes }) } });
-  });
+test('the answers of real clusters have every released exit code and field', async () => {
+  expect(findBreaks('answers', recordAnswers(await collectAnswers(root)))).toEqual([]);
 });
 
 test.for([

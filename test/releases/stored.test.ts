@@ -9,10 +9,15 @@ import { takeDownCluster } from '../../src/cluster/state/take-down.ts';
 import { shell, type Shell } from '../e2e/replab.ts';
 import { installed } from '../support/installed.ts';
 import { longLimitMs } from '../support/limits.ts';
+import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
-import { canOpenDataOf } from './installed.ts';
+import { canOpenDataOf, canUseTwoStores } from './installed.ts';
+import { copyProject, runProgram } from './interface/programs.ts';
+import { listVariants } from './releases.ts';
+import { acceptedName, twoStoresName } from './stored/accepted-results.ts';
 import { answersName, documentsOf, readAnswers, wordsOf } from './stored/answers.ts';
 import { findServer, placeholderDir, unpack } from './stored/archive.ts';
+import { optionsName } from './stored/options-file.ts';
 
 const folderOf = (release: string) => join(import.meta.dirname, release);
 const releases = globSync(`*/${answersName}`, { cwd: import.meta.dirname }).map(dirname);
@@ -30,17 +35,14 @@ async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: s
   }
 }
 
-test('each release has stored data', () => {
-  expect(releases).toEqual(
-    expect.arrayContaining([
-      'f0f1354',
-      '56eacdda',
-      '8c23857c',
-      'f1502d59',
-      '53dd1ea8',
-      'c626d1e7',
-      '73d7577c',
-    ]),
+test.for([
+  [answersName, ['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8', 'c626d1e7', '73d7577c']],
+  [acceptedName, ['f1502d59', '53dd1ea8', 'c626d1e7', '73d7577c']],
+  [twoStoresName, ['53dd1ea8', 'c626d1e7', '73d7577c']],
+  [optionsName, ['53dd1ea8', 'c626d1e7', '73d7577c']],
+] as const)('each release that could write %s has one', ([name, writers]) => {
+  expect(globSync(`*/${name}`, { cwd: import.meta.dirname }).map(dirname)).toEqual(
+    expect.arrayContaining([...writers]),
   );
 });
 
@@ -68,6 +70,18 @@ test.for(releases.filter((release) => 'challenges' in readAnswers(folderOf(relea
       { name: 'one-node', passed: stored['one-node'] },
       { name: 'followers', passed: added },
     ]);
+  },
+);
+
+test.runIf(await canUseTwoStores()).for(listVariants(optionsName))(
+  'the replab.yaml from init of %s starts both stores and the server, loads the schema, and runs the tests',
+  async ([, text]) => {
+    const cwd = copyProject('init', tempDir());
+    writeFileSync(join(cwd, optionsName), text);
+    expect(await runProgram(root, cwd, 'run --nodes 1')).toMatchObject({
+      exitCode: 0,
+      printed: { commandExit: 0, second: { store: 'redis' } },
+    });
   },
 );
 

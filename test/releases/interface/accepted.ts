@@ -1,52 +1,52 @@
-/** The differences from a release that the test accepts. CHANGELOG.md has an upgrade step for each that a program can notice. */
+/**
+ * The differences from the newest release that the test accepts. A name may go if that release's manual never showed it,
+ * or if users gain and CHANGELOG.md has the upgrade step. Empty this list when you record the next release.
+ */
 
 interface Accepted {
-  /** Matches `RELEASE RECORD: DIFFERENCE`. */
+  /** Matches `RECORD: DIFFERENCE`. */
   readonly difference: RegExp;
   readonly why: string;
 }
 
 export const accepted: readonly Accepted[] = [
   {
-    difference: /^f0f1354 .*(no longer 'engine-missing'|engine-missing: gone)$/,
-    why: '56eacdda calls it not-installed, and an error has one code. f0f1354 never raised it.',
+    difference:
+      /^commands: topics \.: no longer ('(comparing|labs|mariadb|pages|quorums|redis-server|server-settings|spelling|stale-reads-reference|traps-reference)'\|?)+$/,
+    why: 'These were former names of pages. `help` searches for such a word, and the changelog has the step.',
   },
   {
-    difference: /^f0f1354 answers: single-leader: promote n2 \.error\.code: no longer 'behind'$/,
-    why: '56eacdda says not-reached if the old leader still answers. The exit code and the facts stay.',
+    difference: /\.counts\.(leader|follower)Reads: gone$|RL\.WHO \.reply\.leaderPort: gone$/,
+    why: 'They repeated `readsAt` and `writerPort`, and the manual did not show them.',
   },
   {
-    difference: /^f0f1354 declared: event stopped \.(at|reason): gone$/,
-    why: 'In 56eacdda, a follower that cannot go on is `halted`, and `stopped` always means that a process has ended.',
-  },
-  {
-    difference: /^f0f1354 commands: replab (get|load) \.--read: no longer default=leader$/,
-    why: 'The default depends on the mode now. With a single leader, it is still the leader.',
-  },
-  {
-    difference: /^\w+ commands: replab watch \.--view: no longer default=overview$/,
-    why: 'The screen opens on the picture, and `--view overview` stays. The output for programs, `--json` and `--plain`, has no views.',
+    difference: /^(declared: replab\.reset\/1|answers: single-leader: reset.*) \.leaders: gone$/,
+    why: 'It repeated `led`, and the manual did not show it.',
   },
   {
     difference:
-      /^f0f1354 declared: replab\.(snapshot\/1 \.(leaders|nodes)|sim(-options)?\/1 \.options|log-entry\/1 \.discarded).*: gone$/,
-    why: 'These fields are still printed, and answers.txt checks them. The code adds them where no type shows it.',
-  },
-  {
-    difference: /^f0f1354 library: .*\.digest\.kind: can now be 'pages'$/,
-    why: '56eacdda added the wal log, which has this kind of digest.',
+      /(log-entry\/1 |discarded ?|: log( --discarded)? \.items\[\]|RL\.(LOG|DISCARDED).* \.reply\[\])\.(client|seq|result): gone$/,
+    why: 'They repeated `writes` of an entry, or `by` of the event, and the manual did not show them.',
   },
   {
     difference:
-      /^\w+ library: (type ReplabError \.code|value ReplabError \.prototype\.code|type .*\.moved\[\]\.why): can now be '[\w'|-]+'$/,
-    why: 'Each release may add error codes.',
+      /^(declared: error (?!not-taken-over|not-reached|leader-lost)[\w-]+ |answers: .* \.error\.facts)\.leader: gone$/,
+    why: 'In the error of a refused request, it repeated `writer`. The manual did not show it.',
   },
   {
-    difference: /^\w+ library: type (Client|Cluster) .*\.role: can now be unknown$/,
-    why: 'The type is `any`, which compiles with the programs of both releases.',
+    difference: /(error (not-reached|leader-lost) |promote n2 \.error\.facts)\.ahead(Position)?: gone$/,
+    why: 'In these errors they repeated `leader` and `leaderPosition`, and the manual did not show them.',
   },
   {
-    difference: /^56eacdda library: type SessionToken \.life: can now be undefined$/,
-    why: 'Tokens of f0f1354 have no life. The result of `client.token()` always has one.',
+    difference: /^declared: (error cluster-exists|event state-lost) \.isOutdated: gone$/,
+    why: '`up` gives the error `runs-older` instead, as every other command does.',
+  },
+  {
+    difference: /^declared: .*\.detail: no longer boolean\|number$/,
+    why: 'Only the type allowed these. replab always gives a text.',
+  },
+  {
+    difference: /^library: value Cluster \.up\(0\)\.\*\[\]: now required$/,
+    why: 'The record reads the last overload. `fixtures/released.mts` shows that the same calls compile.',
   },
 ];

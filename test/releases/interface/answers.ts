@@ -3,7 +3,7 @@ import { InterfaceRecord, kindOfText } from './record.ts';
 import { takeTour, type Answer } from './take-tour.ts';
 import { tours } from './tours.ts';
 
-export type AnswersByTour = Readonly<Record<string, readonly Answer[]>>;
+type AnswersByTour = Readonly<Record<string, readonly Answer[]>>;
 
 export async function collectAnswers(checkout: string): Promise<AnswersByTour> {
   const answers: Record<string, readonly Answer[]> = {};

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Topic } from '../../../src/app/cli/topics.ts';
 import type { CommandRow } from '../../../src/app/commands/commands.ts';
 import { InterfaceRecord, kindOfText } from './record.ts';
 
@@ -14,17 +13,14 @@ interface Listed {
 export async function readCommands(checkout: string): Promise<InterfaceRecord> {
   const record = new InterfaceRecord();
   const run = (args: readonly string[], input = ''): string =>
-    execFileSync(process.execPath, [join(checkout, 'bin/replab.js'), ...args], {
+    execFileSync(join(checkout, 'bin/replab'), args, {
       input,
       encoding: 'utf8',
       env: { ...process.env, NO_COLOR: '1' },
     });
 
-  // Up to 0.3.0, `help` itself is the full list.
-  const overview = run(['help']);
-  const fullList = /\bhelp\s+--all\b/.test(overview) ? run(['help', '--all']) : overview;
   const names: string[] = [];
-  for (const { title, rows } of readTables(fullList)) {
+  for (const { title, rows } of readTables(run(['help', '--all']))) {
     if (/every command/i.test(title)) addOptions(record, 'every command', rows);
     else if (/^(Topics|Exit codes)(:|$)/.test(title))
       for (const { head } of rows) record.add(title.split(':')[0]!.toLowerCase(), '.', kindOfText(head));
@@ -54,7 +50,6 @@ export async function readCommands(checkout: string): Promise<InterfaceRecord> {
       record.add('variables', '.', kindOfText(name));
   }
   await addCompletedWords(record, checkout);
-  await addFormerTopics(record, checkout);
   return record;
 }
 
@@ -75,15 +70,6 @@ async function addCompletedWords(record: InterfaceRecord, checkout: string): Pro
       for (const { word } of completes.words(noClusters, []))
         record.add(`replab ${name}`, path, `'${word.replace(/[:=].*/, '')}'`);
     }
-  }
-}
-
-/** The help lists a topic only under its present name, but answers to its former names too. */
-async function addFormerTopics(record: InterfaceRecord, checkout: string): Promise<void> {
-  for (const path of globSync(join(checkout, 'src/app/cli/topics.ts'))) {
-    const { readTopics } = (await import(pathToFileURL(path).href)) as { readTopics: () => Partial<Topic>[] };
-    for (const name of readTopics().flatMap(({ formerNames = [] }) => formerNames))
-      record.add('topics', '.', kindOfText(name));
   }
 }
 

@@ -18,8 +18,8 @@ export const crashingDrill = `drill --only switchover --serve 'node server.mjs f
 export const doubleWriteInBoth = 'sweep --with redis --nodes 1 --only lose-reply';
 
 /**
- * By project. Records name these lines, so a line never changes. A release records a project only if it knows all its
- * lines, so a line with a new command or option needs a new project.
+ * By project. The record and the accepted results name these lines, so a line never changes. A new line is recorded with
+ * the next release.
  */
 export const programLines: Readonly<Record<string, readonly string[]>> = {
   replab: [
@@ -74,22 +74,6 @@ const projectFolders: Readonly<Record<string, readonly string[]>> = {
   'drill-checks': ['drill'],
 };
 
-/** Whether a release has the command of a line, and each of its options. */
-export function knowsLine({ sections }: InterfaceRecord, line: string): boolean {
-  const [command, ...words] = wordsOf(line.split(' -- ')[0]!);
-  const own = sections.get(`replab ${command}`);
-  if (own === undefined) return false;
-  const options = words.filter((word) => word.startsWith('--'));
-  return options.every((option) => own.has(`.${option}`) || sections.get('every command')!.has(`.${option}`));
-}
-
-/** The projects whose lines a release can run. */
-export function listProjects(commands: InterfaceRecord): string[] {
-  return Object.keys(programLines).filter((project) =>
-    programLines[project]!.every((line) => knowsLine(commands, line)),
-  );
-}
-
 interface Printed {
   readonly commandExit?: number;
   readonly runs?: readonly {
@@ -117,9 +101,9 @@ export async function runProgram(
   flags: readonly string[] = [],
   variables: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly exitCode: number | undefined; readonly printed: Printed }> {
-  const words = [join(checkout, 'bin/replab.js'), ...wordsOf(line).toSpliced(1, 0, '--json', ...flags)];
+  const words = wordsOf(line).toSpliced(1, 0, '--json', ...flags);
   const options = { cwd, env: { ...variables, XDG_STATE_HOME: dirname(cwd) }, input: '', reject: false };
-  const { stdout, exitCode } = await execa(process.execPath, words, options);
+  const { stdout, exitCode } = await execa(join(checkout, 'bin/replab'), words, options);
   // The output of the program comes before the document.
   return { exitCode, printed: documentsOf(stdout.slice(stdout.search(/^\{/m))).at(-1) as Printed };
 }

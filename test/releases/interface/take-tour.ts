@@ -13,16 +13,10 @@ export type Answer = { readonly line: string } & (
   | { readonly refusal: string }
 );
 
-/** Returns no answer for a line, or a mode, that the build does not know. */
 export async function takeTour(checkout: string, { up, lines }: Tour): Promise<Answer[]> {
   const entry = pathToFileURL(findLibraryEntry(checkout, 'default')).href;
   const { Cluster, ReplabError } = (await import(entry)) as typeof Library;
-  const isUnknown = (error: unknown): boolean => error instanceof ReplabError && error.code === 'usage';
-  await using cluster = await Cluster.up(up).catch((error: unknown) => {
-    if (isUnknown(error)) return null;
-    throw error;
-  });
-  if (cluster === null) return [];
+  await using cluster = await Cluster.up(up);
 
   const ports = new Map<string, Redis>();
   const askNode = async ([node, command, ...args]: readonly string[]): Promise<unknown> => {
@@ -45,7 +39,6 @@ export async function takeTour(checkout: string, { up, lines }: Tour): Promise<A
       }
     } catch (error) {
       const { name, message } = error as Error;
-      if (isUnknown(error) || message.startsWith('ERR unknown command')) continue;
       if (error instanceof ReplabError)
         answers.push({ line, error: { code: error.code, facts: error.facts } });
       else if (name === 'ReplyError') answers.push({ line, refusal: message });

@@ -1,6 +1,6 @@
 /**
  * The lines that each build runs, so that its answers can be recorded. A line is a command of replab, or a node and a
- * command for its Redis port. A release that does not know a line skips it, so new lines belong at the end of a tour.
+ * command for its Redis port. A line may change the answers after it, so new lines belong at the end of a tour.
  * The answer to a line must have the same form however busy the machine is.
  */
 import type { UpOptions } from '../../../src/app/library/index.ts';

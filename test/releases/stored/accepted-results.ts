@@ -6,11 +6,9 @@ import {
   crashingDrill,
   doubleWrite,
   doubleWriteInBoth,
-  knowsLine,
   runProgram,
   staleReads,
 } from '../interface/programs.ts';
-import type { InterfaceRecord } from '../interface/record.ts';
 
 export const acceptedName = 'replab.accepted.yaml';
 export const twoStoresName = 'two-stores.accepted.yaml';
@@ -32,13 +30,6 @@ export const failingLines: Readonly<Record<string, FailingLines>> = {
     drill: { project: 'two-stores', line: `drill --with redis --only switchover --serve 'node server.mjs'` },
   },
 };
-
-/** The files whose lines a release can run. */
-export function listAcceptedFiles(commands: InterfaceRecord): string[] {
-  return Object.keys(failingLines).filter((name) =>
-    Object.values(failingLines[name]!).every(({ line }) => knowsLine(commands, line)),
-  );
-}
 
 /** Lets a built release accept the results of each line, and then adds reasons and a comment, as a user would. */
 export async function makeAcceptedFile(

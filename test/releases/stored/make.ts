@@ -14,8 +14,8 @@ export async function makeStoredData(builtCheckout: string, releaseFolder: strin
     const dir = join(work, name);
     mkdirSync(dir, { recursive: true, mode: 0o700 });
     const env = { XDG_STATE_HOME: dir, PATH: `${join(builtCheckout, 'bin')}:${process.env['PATH']}` };
-    const words = [join(builtCheckout, 'bin/replab.js'), ...wordsOf(line, name, dir)];
-    return (await execa(process.execPath, words, { cwd: dir, env, input: '' })).stdout;
+    const words = wordsOf(line, name, dir);
+    return (await execa(join(builtCheckout, 'bin/replab'), words, { cwd: dir, env, input: '' })).stdout;
   };
   const made: Recipe[] = [];
   const down = async (recipe: Recipe, flags = ''): Promise<void> => {
@@ -23,7 +23,6 @@ export async function makeStoredData(builtCheckout: string, releaseFolder: strin
   };
   try {
     for (const recipe of recipes) {
-      if ((await run(recipe, `help ${recipe.needs ?? 'up'}`).catch(() => null)) === null) continue;
       made.push(recipe);
       const dir = prepareFolder(join(work, recipe.name), recipe);
       for (const [line, file] of recipe.make.map((one) => one.split(' > '))) {

@@ -8,8 +8,6 @@ export interface Recipe {
   readonly name: string;
   /** If the name is that of a real engine: the version of the servers that can open the data. */
   readonly version?: string;
-  /** A release without this command or help topic leaves the recipe out. */
-  readonly needs?: string;
   /** The texts of files in `$DIR`, by name. The archive keeps them. */
   readonly files?: Readonly<Record<string, string>>;
   /** A line that ends in `> FILE` saves its output there. */
@@ -97,7 +95,6 @@ export const recipes: readonly Recipe[] = [
   },
   {
     name: 'logical',
-    needs: 'sql',
     make: [
       'up --nodes 2',
       ...table,
@@ -116,13 +113,11 @@ export const recipes: readonly Recipe[] = [
   },
   ...['statement', 'wal', 'trigger'].map((name) => ({
     name,
-    needs: 'sql',
     make: [`up --nodes 2 --log ${name}`, ...table],
     ask: [['up'] as const, ...askTable],
   })),
   {
     name: 'leaderless',
-    needs: 'hints',
     make: [
       'up --mode leaderless --n 2 --w 2 --r 2 --sloppy on --tombstones keep --anti-entropy off --read-repair off',
       'put cart milk --as ann',
@@ -147,7 +142,6 @@ export const recipes: readonly Recipe[] = [
   },
   {
     name: 'multi-leader',
-    needs: 'conflicts',
     make: [
       'up --mode multi-leader --nodes 2 --conflict record',
       'partition n1/n2',
@@ -173,7 +167,6 @@ export const recipes: readonly Recipe[] = [
   },
   {
     name: 'baseline',
-    needs: 'sweep',
     files: {
       'replab.yaml': 'nodes: 2\nsync: all\ninit: [schema.sql]\nsetup: replab incr setups\n',
       // A reset that loaded the file again would give another number.
@@ -193,7 +186,6 @@ export const recipes: readonly Recipe[] = [
   },
   {
     name: 'course',
-    needs: 'report',
     make: [
       'lab solve $DIR/behind.md --student Ada --from $DIR/typed.txt --out $DIR/ada.json',
       'lab run $DIR/behind.md --ci --keep',
@@ -205,7 +197,6 @@ export const recipes: readonly Recipe[] = [
   },
   {
     name: 'own-node',
-    needs: 'challenge',
     files: ownNode,
     make: [
       `up --nodes 2 --program 'node node.mjs'`,
@@ -231,7 +222,6 @@ export const recipes: readonly Recipe[] = [
   },
   {
     name: 'challenges',
-    needs: 'challenge',
     files: ownNode,
     make: ['challenge one-node -- node node.mjs'],
     ask: [['challenge', 'next']],
@@ -239,7 +229,6 @@ export const recipes: readonly Recipe[] = [
   {
     name: 'mysql',
     version: '8.4',
-    needs: 'mysql',
     make: [
       'up --engine mysql@8.4 --nodes 2',
       'sql "create table t (id int primary key, big bigint, note text)"',
@@ -265,7 +254,6 @@ export const recipes: readonly Recipe[] = [
   {
     name: 'couchdb',
     version: '3.3',
-    needs: 'couchdb',
     make: [
       `up --engine couchdb@3.3 --nodes 2 --anti-entropy off --election-timeout ${longLimit}`,
       'put cart milk --as ann',
