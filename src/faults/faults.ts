@@ -123,7 +123,7 @@ export function decodeFault(
 }
 
 /**
- * The parameters of a fault in a snapshot. A recording or a supervisor of an older release has only the fault's text,
+ * The parameters of a fault in a snapshot. A recording of 0.5.0 or older has only the fault's text,
  * which is then decoded. Null: that text does not fit the nodes.
  */
 export function paramsOf(fault: FaultView, { nodes }: Pick<Snapshot, 'nodes'>): FaultParams | null {

@@ -33,7 +33,7 @@ export function formatAdvice({ command, cluster, words, flags }: Advice, called:
   ].join(' ');
 }
 
-/** `next` of a finding, in the released form `promote n2 --force`. A hand-written string does not fit this type. */
+/** `next` of a finding, in the form `promote n2 --force`. A hand-written string does not fit this type. */
 export type EncodedAdvice = string & { readonly encoded: unique symbol };
 
 /** The format has no quotes, so a word must not contain a space. */

@@ -16,10 +16,10 @@ export interface StoredEvent {
   readonly fields: AnyFields;
 }
 
-/** An event whose fields have the types of its name. Any release may have written a `StoredEvent`. */
+/** An event whose fields have the types of its name. */
 export type ClusterEvent<Name extends EventName = EventName> = SeenEvent<Name> & { readonly seq: number };
 
-/** Converts an event of a file or a supervisor. One that fits no row of the table becomes the event `unknown`. */
+/** Converts a stored event, which any release may have written. One that fits no row of the table becomes the event `unknown`. */
 export function readEvent(stored: StoredEvent): ClusterEvent {
   const { fields } = stored;
   // In the first release, a replica that halted reported `stopped`, as the end of a process does.

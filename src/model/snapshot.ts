@@ -33,7 +33,7 @@ export interface Snapshot {
   /** The cluster address for clients beside the nodes. Null: there are several shards, and each has its own. */
   readonly address: string | null;
   readonly addresses: readonly AddressView[];
-  /** The addresses that lead to the followers. Older supervisors and recordings lack this field and the next two. */
+  /** The addresses that lead to the followers. Older recordings lack this field and the next two. */
   readonly replicaAddresses?: readonly AddressView[];
   /** The value of `--address`. */
   readonly addressBehaviour?: string;
@@ -65,7 +65,7 @@ export interface HealthView {
   readonly facts: Readonly<Record<string, string>>;
   /** Further remarks, such as one about lost writes. Each is a sentence. */
   readonly notes: readonly string[];
-  /** The same notes, with their topics. The supervisors of earlier releases lack this field. */
+  /** The same notes, with their topics. Older recordings lack this field. */
   readonly noteDetails?: readonly HealthNote[];
   readonly shards: readonly ShardHealth[];
 }
@@ -76,7 +76,7 @@ export interface ShardHealth extends Omit<ShardReport, 'missing' | 'replicas' | 
   readonly findings: readonly HealthFinding[];
   readonly shard: number;
   readonly level: HealthFinding['level'];
-  /** The silent nodes that may take writes. They are not in `writers`. Older supervisors and recordings lack this field. */
+  /** The silent nodes that may take writes. They are not in `writers`. Older recordings lack this field. */
   readonly silentWriters?: readonly NodeId[];
 }
 
@@ -94,10 +94,7 @@ export interface NodeView extends ReplicaView {
   readonly seenMs: number | null;
   /** How long its event loop has not answered; 0 if it answered in this round. */
   readonly busyMs: number;
-  /**
-   * It runs and has missed its probe, and nothing shows that it has failed: it may only be busy. Older supervisors and
-   * recordings lack this field.
-   */
+  /** It runs and has missed its probe, but may only be busy: nothing shows a failure. Older recordings lack this field. */
   readonly isSilent?: boolean;
   /** The error that a real server gave in place of its status. Older recordings lack this field. */
   readonly probeError?: string | null;
@@ -164,7 +161,7 @@ export interface FaultView {
   readonly kind: string;
   /** The fault as the user types it, such as `isolate n3`. */
   readonly text: string;
-  /** The same as data. Snapshots of 0.5.0 and older lack it, so replab's own code reads it with `paramsOf`. */
+  /** The same as data. Recordings of 0.5.0 and older lack it, so replab's own code reads it with `paramsOf`. */
   readonly params?: FaultParams;
   readonly sinceMs: number;
   readonly untilMs: number | null;

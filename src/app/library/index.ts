@@ -12,7 +12,7 @@ interface ReplabError extends Error {
   readonly definite: boolean;
 }
 
-// The released type lets programs give and read facts of any name.
+// The exact type of the facts depends on `code`, and would tie users' programs to replab's internal tables.
 const ReplabError = TypedError as unknown as Omit<ErrorConstructor, 'prototype'> & {
   new (code: ErrorCode, facts?: Facts, options?: ErrorOptions): ReplabError;
   readonly prototype: ReplabError;

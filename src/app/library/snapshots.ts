@@ -10,8 +10,9 @@ import type { RegionReplicaReport, RegionsReport } from '../../replication/multi
 import type { Role } from '../../replication/single-leader/status.ts';
 
 /**
- * The role of a node in a cluster that may have any mode: `leader`, `follower` or `replica`. Released programs both
- * assign it to `'leader' | 'follower'` and compare it with `'replica'`, and no other type allows both.
+ * The role of a node in a cluster that may have any mode: `leader`, `follower` or `replica`. A test that declares
+ * `let cluster: Cluster` knows the mode, but the compiler does not. With `any`, it can use the cluster's snapshot as a
+ * `Snapshot`, whose roles are `'leader' | 'follower'`, and can also compare a role with `'replica'`.
  */
 // oxlint-disable-next-line typescript/no-explicit-any
 export type AnyRole = any;

@@ -1,7 +1,7 @@
 /**
  * A snapshot knows nothing about a silent node: one that runs, but has missed its probe. While the leader is busy with
  * a long statement, `@leader` would match no node. So a command waits for the silent nodes that its decision depends on.
- * `snapshot/silence.ts` says which nodes are silent. An older supervisor marks none, so nothing waits.
+ * `snapshot/silence.ts` says which nodes are silent.
  */
 import { describeSilence, listSilentWriters, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';

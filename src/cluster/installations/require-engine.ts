@@ -113,8 +113,8 @@ export function hasDownload({ conda, isCondaX64Only }: Product['packages'], env:
 }
 
 type InstallFacts = Readonly<
-  Record<'program' | 'database' | 'debian' | 'brew', string> &
-    Record<'version' | 'download' | 'onlyIn', string | null>
+  Record<'program' | 'database' | 'brew', string> &
+    Record<'debian' | 'version' | 'download' | 'onlyIn', string | null>
 >;
 
 /** The fields of the error `not-installed`, from which its advice to install the server is made. */
@@ -128,8 +128,7 @@ export function listInstallFacts(
     program: title,
     database: title,
     version: choice.version,
-    // Released versions of replab declare this field as a string, so "no package" is '' and not null.
-    debian: packages.debian ?? '',
+    debian: packages.debian ?? null,
     brew: packages.brew,
     download: hasDownload(packages, env) ? formatChoice(choice) : null,
     onlyIn: readEnginePath(env),

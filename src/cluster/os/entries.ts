@@ -9,7 +9,7 @@ const sources = {
 
 /** The file that a process of replab starts with: in the bundle, or in the source, which Node runs directly. */
 export function entryFile(name: keyof typeof sources): string {
-  // A node is CommonJS, which starts faster. The others stay `.js`: earlier releases find stray processes by that name.
+  // A node is CommonJS, which starts faster. `stray-processes.ts` recognizes the others by their names.
   const built = name === 'node' ? './node.cjs' : `./${name}.js`;
   const file = import.meta.url.endsWith('.ts') ? sources[name] : built;
   return fileURLToPath(new URL(file, import.meta.url));

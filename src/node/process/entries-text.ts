@@ -22,7 +22,7 @@ export function formatEntries(entries: readonly Entry[]): string {
   return `[${text}]`;
 }
 
-/** Caches the text of each body. `entries` were just parsed from `text`. Earlier releases send one line; then nothing is cached. */
+/** Caches the text of each body. `entries` were just parsed from `text`. If the lines do not match them, nothing is cached. */
 export function keepBodyTexts(entries: unknown, text: string): void {
   if (!Array.isArray(entries)) return;
   const lines = text.split('\n');

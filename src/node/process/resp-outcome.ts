@@ -65,7 +65,7 @@ export function formatOverload({ self }: { readonly self: NodeId }, detail: stri
 function formatRedirect(self: NodeId, leader: NodeId | null, ports: ClientPorts): string {
   const port = leader === null ? undefined : ports[leader];
   if (leader === null || port === undefined) return `CLUSTERDOWN ${self} knows no leader`;
-  // Clients of all releases take the leader from these words, as `parseRedirect` does.
+  // `parseRedirect` takes the leader from these words.
   return `READONLY ${self} is a follower; the leader is ${leader} at 127.0.0.1:${port}`;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Every event, with its fields. Names and fields are part of the public JSON output, and recordings store them: add,
- * and never rename. A field is optional if some engine or some release leaves it out. Epochs and positions are text,
+ * Every event, with its fields. Event logs and recordings store them, so a name or a field that replab reads is never
+ * renamed. A field is optional if some engine or some stored event lacks it. Epochs and positions are text,
  * such as `4@n2/120`, and a list is one text with commas or blanks. `field-types.ts` explains the notation of the
  * types.
  */
@@ -167,8 +167,6 @@ export const logFields = {
     by: 'string|null?',
     entry: 'string|null?',
     acknowledged: 'boolean|null?',
-    client: 'string|null?',
-    seq: 'number|null?',
   },
   'kept-out': { after: 'string', entries: 'number' },
   /** A client has deleted a key that the leader does not have, and that a lost write may have created. */

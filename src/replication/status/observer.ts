@@ -110,7 +110,7 @@ export interface ShardReport {
    * equal. Null: it is not known whether they are equal; then `wait converged` does not end.
    */
   readonly difference: string | null;
-  /** The node with which `difference` begins. Older supervisors and recordings lack this field and the next. */
+  /** The node with which `difference` begins. Older recordings lack this field and the next. */
   readonly differenceAt?: NodeId;
   /** A node has yet to check its data. Only for modes whose replicas do not show this. */
   readonly isUnaudited?: true;
@@ -119,7 +119,7 @@ export interface ShardReport {
    * changed.
    */
   readonly fingerprint: string;
-  /** Nodes that take writes, the best first: leaders, or any replica. Released JSON fixes this name and the next. */
+  /** Nodes that take writes, the best first: leaders, or any replica. */
   readonly writers: readonly NodeId[];
   /** If no node takes writes: the node that took them last, if it is known. */
   readonly lastWriter: NodeId | null;
@@ -219,7 +219,7 @@ export interface HealthFinding extends HealthNote {
   readonly next: string | null;
   /** For findings that the mode's clients act on, so that they need not read the text. */
   readonly kind?: string | null;
-  /** Why no leader is elected, as a clause. Older supervisors and recordings lack this field and the next. */
+  /** Why no leader is elected, as a clause. Older recordings lack this field and the next. */
   readonly reason?: string;
   /** The remedy for a halt that no command of replab ends, as a clause. */
   readonly manualFix?: string | undefined;

@@ -137,7 +137,7 @@ describe('frames', () => {
     );
   });
 
-  test('entries in one line, as earlier releases send them, keep their chain', () => {
+  test('entries that JSON.stringify has put into one line keep their chain', () => {
     const entry = entryWith('a');
     const message = { class: 'append', toJSON: () => ({ class: 'append', entries: [entry] }) } as const;
     const [received] = messagesOf(decodeAll(new FrameDecoder(), encodeFrames(message)))[0]!.entries!;

@@ -1,4 +1,4 @@
-/** The costs of several leaders. The observer gives the figures; snapshots of older releases lack them. */
+/** The costs of several leaders. The observer gives the figures; older recordings lack them. */
 import { count } from '../../../lib/text.ts';
 import type { ConflictReport } from '../../../replication/status/observer.ts';
 import type { Span } from '../line.ts';

@@ -250,7 +250,6 @@ export function errorOfOutcome<Given>(
         ...facts,
         writer: outcome.leader ?? null,
         ...(outcome.code === 'node-stopping' && { state: 'stopping' }),
-        leader: outcome.leader ?? null,
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
         ...(outcome.suspects === undefined ? {} : { suspects: outcome.suspects.join(',') }),
         ...(outcome.lost === undefined ? {} : lostFacts(outcome.lost)),

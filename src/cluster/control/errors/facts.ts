@@ -19,8 +19,6 @@ type ClusterFlag = 'starting' | 'ending' | 'exists' | 'keepsData' | 'needsAnyNod
 type FactTypes = Record<Count | Limit, number> &
   Record<RequestFlag | ClusterFlag | `is${Capitalize<string>}`, boolean> &
   Record<'nodes' | 'needed' | 'missing' | 'found' | 'known', number | string> & {
-    /** The library's released types allow any scalar here. */
-    detail: string | number | boolean;
     remedy: Advice;
     fault: readonly [kind: string, ...words: string[]];
   };
@@ -55,9 +53,8 @@ export type OnlyFacts<Given, Name extends string> = Given &
 type NamesIn<Union> = Union extends unknown ? keyof Union : never;
 
 /**
- * The stable public form, with only scalars. JSON, the library, the control socket and IPC all use it, so two releases
- * understand each other's errors. `remedy` is a command line here, the text `within` replaces `withinMs`, and `text` replaces
- * `fault`.
+ * The public form, with only scalars. JSON, the library, the control socket and IPC all use it. `remedy` is a command line
+ * here, the text `within` replaces `withinMs`, and `text` replaces `fault`.
  */
 export type PublishedFacts<Name extends string> = {
   readonly [N in Exclude<Name, 'withinMs' | 'fault'> | CommonFact]?: N extends 'remedy' ? string : Value<N>;
@@ -69,7 +66,7 @@ export function publishFacts(given: ErrorFacts<'remedy' | 'withinMs' | 'fault'>)
   return (facts.remedy?.words ? { ...facts, remedy: formatAdvice(facts.remedy) } : facts) as Facts;
 }
 
-/** The inverse of `publishFacts`, for errors from another process, which may run an older release. */
+/** The inverse of `publishFacts`, for errors from another process. */
 export function restoreFacts(facts: Facts): ErrorFacts {
   const { remedy, within, text } = facts;
   const [, command, cluster, rest] = /^replab (\S+) -c (\S+)(.*)$/.exec(String(remedy)) ?? [];

@@ -143,7 +143,7 @@ export const leaderErrors = {
     (f) => because(f, 'None of the nodes that answer is a follower that may lead.'),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-reached': defineError<CauseFact | GapFact | 'missing' | 'leader' | 'leaderPosition'>(
+  'not-reached': defineError<CauseFact | 'position' | 'missing' | 'leader' | 'leaderPosition'>(
     refused,
     (f) =>
       f.missing === 0
@@ -158,7 +158,7 @@ export const leaderErrors = {
       return `${endCause(f, `End all faults: \`replab heal${c(f)}\`.`)} Or ${f.missing === 0 ? 'do not wait for the leader' : 'lose those entries'}: ${force}.`;
     },
   ),
-  'leader-lost': defineError<GapFact | 'leader' | 'missing' | 'leaderPosition'>(
+  'leader-lost': defineError<'position' | 'leader' | 'missing' | 'leaderPosition'>(
     refused,
     (f) => `${f.leader} stopped answering before ${f.node} had all of its log.`,
     (f) =>
@@ -173,7 +173,7 @@ export const leaderErrors = {
       `${because(f, detail(f, 'It stopped answering during the handover.'))} ${f.leader ? `${f.leader} is the leader, and nothing is lost.` : 'There is no leader now.'}`,
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-leader': defineError<'writer' | 'reads' | 'leader'>(
+  'not-leader': defineError<'writer' | 'reads'>(
     refused,
     (f) => `${f.node ?? 'This node'} does not accept ${refusedKind(f)}.`,
     (f) => `It is a follower${f.writer ? `; the leader is ${f.writer}` : ''}.`,

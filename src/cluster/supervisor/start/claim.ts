@@ -98,7 +98,7 @@ export async function claimCluster(
       throw new ReplabError('cluster-exists', { cluster: name });
 
     // End what a dead supervisor has left, but search no processes of kept data. They have none, and any with their
-    // mark would belong to a copy of the directory that an earlier release runs.
+    // mark would belong to a running copy of the directory.
     const reaped =
       existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
     const kind = await loadKind(existing?.spec ?? spec!);

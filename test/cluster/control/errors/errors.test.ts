@@ -91,7 +91,7 @@ describe('errors from elsewhere', () => {
       new ReplabError('stopped', { remedy: advise('kill', 'c1', ['n2'], { wipe: true }) }),
       { remedy: 'replab kill -c c1 n2 --wipe' },
     ],
-  ] as const)('%s publishes only released facts, which give the same texts', ([error, facts]) => {
+  ] as const)('%s publishes only scalar facts, which give the same texts', ([error, facts]) => {
     expect(error.facts).toEqual(facts);
     expect(describeError(errorFromWire(error.code, facts))).toEqual(describeError(error));
   });
