@@ -10,9 +10,9 @@ import { count, joinWithAnd } from '../../lib/text.ts';
 import type { InitHost } from './host.ts';
 import { asNote, asWarning, type InitMessage } from './message.ts';
 import {
-  downName,
   hasUpperExtension,
   listFiles,
+  mayBeDownMigration,
   sqlName,
   sureDownName,
   type MigrationLayout,
@@ -67,6 +67,8 @@ export function describeLayout(
     isGuess === true
       ? `${path} has numbered files, which is the layout of ${tool}, so replab applies ${files} in the order of their numbers. ${versions}`
       : `${path} has the layout of ${tool}, so replab applies ${files} in the tool's order, and no down part. ${versions}`;
+  // A file with a number of its own is a step of the sequence, whatever its name. But only a tool would make that certain.
+  const mayBeDown = isGuess === true ? applied.filter(mayBeDownMigration) : [];
   return [
     asNote(layout),
     ...(named.length === 0 ? [] : [asNote(`--init leaves out ${joinWithAnd(named)}.`)]),
@@ -79,6 +81,11 @@ export function describeLayout(
     ...unsupported.map((name) =>
       asWarning(
         `--init skips ${join(path, name)}, which only its tool can run. If the data need it, ${adviseTool(tool, sql)}.`,
+      ),
+    ),
+    ...mayBeDown.map((name) =>
+      asWarning(
+        `--init runs ${join(path, name)}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`,
       ),
     ),
     ...warnings.map(asWarning),
@@ -120,13 +127,9 @@ export function describeScripts(
   leftOut: readonly string[],
   options: InitOptions,
 ): readonly InitMessage[] {
-  const messages = leftOut.flatMap((name) => {
-    const why =
-      downName.test(name) || sureDownName.test(name)
-        ? 'looks like a down migration'
-        : 'is not a .sql or .sql.gz file';
-    return describeSkip(path, name, why, options);
-  });
+  const messages = leftOut.flatMap((name) =>
+    describeSkip(path, name, 'is not a .sql or .sql.gz file', options),
+  );
   const early = sql.findIndex((name, i) => Number.parseInt(name, 10) > Number.parseInt(sql[i + 1] ?? '', 10));
   if (early !== -1)
     messages.push(

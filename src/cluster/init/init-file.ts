@@ -17,7 +17,7 @@ import { asWarning } from './message.ts';
 import { waitForSilentNodes } from '../client/await-answers.ts';
 
 /** The advice of a load that has failed for its connection, and not for a statement. */
-export const connectionAdvice = 'The line may be right. Start again.';
+const connectionAdvice = 'The line may be right. Start again.';
 
 interface FileSetting extends Pick<DumpSetting, 'config'> {
   readonly kind: ClusterKind;
@@ -71,17 +71,28 @@ function refuseInitFile(
 
 /**
  * The advice for a failed file of a migration tool. Such a file is seldom wrong: more often it needs the tool itself,
- * or is for another database. `dependsOnEngine`: the same file might load on another engine.
+ * is for another database, or its folder only looks like the tool's. `dependsOnEngine`: the same file might load on
+ * another engine.
  */
 function adviseForLayout(
-  { engine }: ClusterKind,
+  kind: ClusterKind,
   layout: MigrationLayout | undefined,
-  { detail }: DumpLocation,
+  location: DumpLocation,
   dependsOnEngine: boolean,
 ): string | undefined {
-  if (layout === undefined || layout.isGuess === true) return undefined;
-  const { tool, table } = layout;
-  const way = adviseTool(tool, engine.sql);
+  // Numbered files that have run as plain scripts would run get the advice for any script.
+  if (layout === undefined || (layout.isGuess === true && layout.mayGoByName !== true)) return undefined;
+  const forCause = adviseForCause(kind, layout, location, dependsOnEngine);
+  return `${forCause} To choose the files and their order yourself, give --init once for each file.`;
+}
+
+function adviseForCause(
+  { engine }: ClusterKind,
+  { tool, table, isGuess }: MigrationLayout,
+  { detail }: DumpLocation,
+  dependsOnEngine: boolean,
+): string {
+  const way = adviseTool(isGuess === true ? 'your tool' : tool, engine.sql);
   if (!dependsOnEngine) return `Correct the file, or ${way}.`;
   if (table.split(' or ').some((name) => detail.includes(name)))
     return `Only the tool creates its table of versions, so ${way}.`;

@@ -1,28 +1,25 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { listInitFiles, type FolderRule } from '../../../src/cluster/init/init-folder.ts';
+import { listInitFiles } from '../../../src/cluster/init/init-folder.ts';
 import { readDump, type ReadDump } from '../../engines/read-dump.ts';
 import { tempDir } from '../../support/until.ts';
 
 type Files = readonly (string | readonly [string, string])[];
 
 /** `order` has a space between the files of one connection, and a bar between connections. */
-function list(files: Files, inner = '', rule: FolderRule = 'full') {
+function list(files: Files, inner = '') {
   const root = tempDir();
   for (const [name, text] of files.map((file) => (typeof file === 'string' ? [file, ''] : file))) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
   }
   const path = join(root, inner);
-  const { sessions, report, layout, messages, downWarnings } = listInitFiles(path, rule, {
-    paths: [path],
-    sql: {},
-  });
+  const { sessions, report, layout, messages } = listInitFiles(path, { paths: [path], sql: {} });
   const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
   return {
     order: order.replaceAll(`${root}/`, ''),
-    said: [...downWarnings!, ...messages].map(({ level, text }) => `${level}: ${text}`).join('\n'),
+    said: messages.map(({ level, text }) => `${level}: ${text}`).join('\n'),
     root,
     files: sessions.flat(),
     report,
@@ -130,14 +127,16 @@ test.for<readonly [Files, string]>([
   [['1_a/migration.sql', '2_b/migration.ts'], '2_b has no migration.sql, but only migration.ts'],
   [[journal('0000_a')], 'lists 0000_a.sql, which does not exist'],
   [[['meta/_journal.json', '{']], '_journal.json is no JSON'],
+  [['001.do.sql', '001.undo.sql'], '001.undo.sql looks like a down migration'],
+  [['schema.sql', 'rollback.SQL'], 'rollback.SQL looks like a down migration'],
+  [['schema.sql', 'U1__a.sql'], 'U1__a.sql looks like a down migration'],
   [['schema.prisma', 'migrations/1_a/migration.sql'], 'migrations has some'],
 ])('what replab cannot honour is refused by name: %j', ([files, refusal]) => {
   expect(() => list(files)).toThrow(refusal);
 });
 
 test('a folder that may not load as its tool would gets a warning', () => {
-  expect(list(['001.do.sql', '001.undo.sql']).said).toMatch(/^warning: .*001\.undo\.sql.* down migration/);
-  expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/);
+  expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/m);
   expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
   expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
   expect(list(['seed.sql', 'migrations/1_a.sql']).said).toMatch(/ --init \S+\/migrations`\.$/);
@@ -219,7 +218,7 @@ test('a refusal names the line of a migration', async () => {
 });
 
 test.for<readonly [Files, string, RegExp]>([
-  [['a.SQL', 'b.sql.GZ', 'undo.SQL'], 'a.SQL|b.sql.GZ', /undo\.SQL, which looks like a down/],
+  [['a.SQL', 'b.sql.GZ', 'c.txt'], 'a.SQL|b.sql.GZ', /c\.txt, which is not a \.sql/],
   [['1_a.sql', '2_b.SQL'], '1_a.sql|2_b.SQL', /applies 2 files/],
   [
     ['V10__b.SQL', 'V2__a.Sql.GZ', 'afterMigrate.SQL'],
@@ -262,26 +261,11 @@ test("Flyway's callbacks run in its order", () => {
     'beforeMigrate.sql V1__a.sql afterVersioned.sql beforeRepeatables.sql R__a.sql afterMigrateApplied.sql afterMigrate.sql';
   const all = `afterConnect.sql beforeValidate.sql afterValidate.sql createSchema.sql beforeCreateSchema.sql ${inner} afterMigrateOperationFinish.sql`;
   expect(list(all.split(' ')).order).toBe(all);
-  expect(list(all.split(' '), '', 'required').order).toBe(`afterConnect.sql ${inner}`);
 });
 
-test.for(['later/V3__c.sql', 'V10__c.sql', 'V2.1__c.sql', 'R__c.sql', 'beforeClean.sql', 'V2__a.sql.conf'])(
-  'an invalid layout does not load as plain scripts if it has %s',
-  (name) => expect(() => list(['V2__a.sql', 'V2__b.sql', name], '', 'plain')).toThrow('the same version'),
-);
-
-test("a numbered file beside Flyway's comes first, in the advice and as a plain script", () => {
+test("a numbered file beside Flyway's comes first in the advice", () => {
   const files = ['db/02_base.sql', 'db/V1__a.sql'];
   expect(list(files, 'db').said).toMatch(/`--init \S+02_base\.sql --init \S+db`/);
-  expect(list(files, 'db', 'plain').order).toBe('db/02_base.sql|db/V1__a.sql');
-});
-
-test('as plain scripts, migrations still lose their down parts', () => {
-  const files: Files = ['1_a.up.sql', '1_a.down.sql', 'U1__a.sql', ['2_b.sql', '-- +goose Down\n']];
-  expect(list(files, '', 'plain')).toMatchObject({
-    order: '1_a.up.sql|2_b.sql',
-    files: [{}, { markedBy: 'goose' }],
-  });
 });
 
 test('the warning for a skipped file has all paths, and ends when the user follows it', () => {
@@ -289,13 +273,12 @@ test('the warning for a skipped file has all paths, and ends when the user follo
   const [db, seed, last] = [`${root}/db`, `${root}/db/my seed.sql`, `${root}/z.sql`];
   symlinkSync('.', join(db, 'loop'));
   const say = (paths: string[], pathsGivenIn?: string) =>
-    listInitFiles(db, 'full', { paths, pathsGivenIn, sql: {} })
+    listInitFiles(db, { paths, pathsGivenIn, sql: {} })
       .messages.map(({ text }) => text)
       .join('\n');
   expect(say([db, last])).toContain(`\`--init ${db} --init '${seed}' --init ${last}\``);
   expect(say([db], `${root}/replab.yaml`)).toContain('`init: ["db", "db/my seed.sql"]`');
   expect(say([db, seed])).not.toContain('warning');
-  expect(listInitFiles(seed, 'plain', { paths: [db, seed], sql: {} }).sessions).toEqual([]);
 });
 
 test('the down part of another tool runs with a warning, and a mark in the data stays data', async () => {

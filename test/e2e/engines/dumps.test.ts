@@ -183,67 +183,57 @@ test('the counters of SQLite outlast the requests of a long file, also under a s
   await ok('sql', 'select * from pets');
 });
 
-test('numbered scripts that need the order of their names get it, with a warning', async () => {
+test('a folder that fails names the file, and loads in the order that the user then gives', async () => {
   const { say } = shell();
-  const start = async (last: string) => {
-    const files = { '1_a.sql': 'create table t (a)', '10_b.sql': 'create table u (a)', '2_c.sql': last };
-    const root = saveFolder(
-      Object.fromEntries(Object.entries(files).map(([name, text]) => [`migrations/${name}`, text])),
-    );
-    return await say(['up', '--nodes', '1', '--init', join(root, 'migrations'), '--json']);
-  };
-  expect(await start('drop table u;\ndrop table v')).toMatchObject({
-    exit: 8,
-    stdout: expect.stringMatching(/line 1: no such table: u.*order of the names.*line 2: no such table: v/s),
+  const root = saveFolder({
+    'migrations/1_a.sql': 'create table t (a)',
+    'migrations/10_b.sql': 'create table u (a)',
+    'migrations/2_c.sql': 'alter table u add b',
   });
-  const { init } = JSON.parse((await start('alter table u add b')).stdout) as { init: InitReport };
-  expect(init.folders).toMatchObject([{ applied: ['10_b.sql', '1_a.sql', '2_c.sql'] }]);
-  expect(init.messages.at(-1)).toMatch(/order of their names.*2_c\.sql, line 1: no such table: u\.$/);
-  expect(init.messages[0]).toContain('has numbered files');
-  expect(init.warnings).toEqual([expect.stringMatching(/^in a second attempt, /)]);
+  const start = (...paths: string[]) =>
+    say(['up', '--nodes', '1', '--json', ...paths.flatMap((path) => ['--init', join(root, path)])]);
+  expect(await start('migrations')).toMatchObject({
+    exit: 8,
+    stdout: expect.stringMatching(/2_c\.sql, line 1: no such table: u.*--init once for each file/s),
+  });
+  expect(await start('migrations/1_a.sql', 'migrations/10_b.sql', 'migrations/2_c.sql')).toMatchObject({
+    exit: 0,
+  });
   expect(await say(['sql', 'select b from t, u'])).toMatchObject({ exit: 0 });
 });
 
-test('folders that releases loaded still load, and -q hides no warning about their data', async () => {
-  const { run: replab, say } = shell();
+test('a failed migration of Flyway says what only the tool can do', async () => {
+  const { say } = shell();
   const start = (files: Record<string, string>) =>
-    replab([
-      'run',
-      '-q',
-      '--nodes',
-      '1',
-      '--init',
-      saveFolder(files),
-      '--',
-      'replab',
-      'sql',
-      'select * from t',
-    ]);
-  const rows = `select value from json_each('[${'0,'.repeat(10_000)}0]')`;
-  const schema = { 'V1__a.sql': `create table t (changes); insert into t values ('\${name}'); ${rows}` };
-  expect(await start({ ...schema, 'V1__b.sql': 'select 1', 'U1__a.sql': 'drop table t' })).toMatchObject({
-    exit: 0,
-    stdout: expect.stringContaining('${name}'),
-    stderr: expect.stringMatching(
-      /Flyway would replace.*restart at 0.*V1__b.sql in the order of their names.*the same version/s,
-    ),
-  });
-  expect(await start({ ...schema, 'beforeValidate.sql': 'delete from flyway_schema_history' })).toMatchObject(
-    {
-      exit: 0,
-      stderr: expect.stringMatching(/has skipped \S+beforeValidate\.sql\. .* no such table/),
-    },
-  );
-  const broken = saveFolder({
-    'beforeValidate.sql': 'delete from flyway_schema_history',
-    'V1__a.sql': 'select 1',
-    'later/V2__b.SQL': 'create table ${name} (a)',
-  });
-  expect(await say(['up', '--json', '--nodes', '1', '--init', broken])).toMatchObject({
+    say(['up', '--json', '--nodes', '1', '--init', saveFolder({ 'V1__a.sql': 'select 1', ...files })]);
+  expect(await start({ 'beforeValidate.sql': 'delete from flyway_schema_history' })).toMatchObject({
     exit: 8,
-    stdout: expect.stringMatching(/Flyway would replace the placeholder \$\{name\}.*beforeValidate\.sql/),
+    stdout: expect.stringMatching(/beforeValidate\.sql, line 1.*Only the tool creates its table/s),
+  });
+  expect(await start({ 'later/V2__b.SQL': 'create table ${name} (a)' })).toMatchObject({
+    exit: 8,
+    stdout: expect.stringContaining('Flyway would replace the placeholder ${name}'),
     stderr: '',
   });
+});
+
+test('--json has the files and the warnings of a folder, and -q hides no warning about its data', async () => {
+  const { run: replab, json } = shell();
+  const rows = `select value from json_each('[${'0,'.repeat(10_000)}0]')`;
+  const folder = saveFolder({
+    'V1__a.sql': `create table t (changes); insert into t values ('\${name}'); ${rows}`,
+    'U1__a.sql': 'drop table t',
+  });
+  const flags = ['--nodes', '1', '--init', folder];
+  expect(await replab(['run', '-q', ...flags, '--', 'replab', 'sql', 'select * from t'])).toMatchObject({
+    exit: 0,
+    stdout: expect.stringContaining('${name}'),
+    stderr: expect.stringMatching(/Flyway would replace.*restart at 0/s),
+  });
+  const { init } = (await json('up', ...flags)) as { init: InitReport };
+  expect(init.folders).toMatchObject([{ applied: ['V1__a.sql'], leftOut: ['U1__a.sql'] }]);
+  expect(init.messages[0]).toContain('has the layout of Flyway');
+  expect(init.warnings[0]).toMatch(/^\S+V1__a\.sql, line 1: Flyway would replace/);
 });
 
 /** Each file works only in one transaction, or only in several. */

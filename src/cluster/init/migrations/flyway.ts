@@ -78,7 +78,6 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
     unused:
       /(?:^|\/)(?:[UVB]\d[\d._]*__|(?:before|after)(?:Each)?(?:Clean|Info|Undo|Repair|Baseline|Repeatables|\w+Error))[^/]*$|\.conf$/,
     unsupported: names.filter(isUnsupported),
-    optional: sql.filter((name) => isOuterCallback(name) && findEvent(name) !== 'afterConnect'),
     warnings: listCodeElsewhere(folder).map(
       (path) =>
         `${path} looks like a migration in code, which replab cannot run. If the schema needs it, run Flyway itself with --setup.`,

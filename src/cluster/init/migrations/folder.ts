@@ -31,8 +31,6 @@ export interface MigrationLayout {
   readonly mayGoByName?: boolean;
   /** Migrations and callbacks that the tool would run, but replab cannot. */
   readonly unsupported?: readonly string[];
-  /** Callbacks that often maintain the tool's own table, which replab does not create. */
-  readonly optional?: readonly string[];
   readonly warnings?: readonly string[];
 }
 
@@ -41,9 +39,13 @@ export const maxLevels = 12;
 
 export const sqlName = /\.sql(?:\.gz)?$/i;
 export const lowerSqlName = /\.sql(?:\.gz)?$/;
-/** Probably a down migration, such as `rollback.sql`. `sureDownName` is certain: `U2__a.sql`, `2_a.down.sql`. */
-export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
+/** A name that a tool gives only to down migrations: `U2__a.sql`, `2_a.down.sql`. */
 export const sureDownName = /^U\d[\d._]*__|^\d+_.*\.down\.sql/i;
+
+/** Also true of `rollback.sql` and `001.undo.sql`, and so of `cool_down.sql`. */
+export function mayBeDownMigration(name: string): boolean {
+  return sureDownName.test(name) || /(?:^|[._-])(?:down|undo|rollback|revert)\./i.test(name);
+}
 
 export function hasUpperExtension(name: string): boolean {
   return sqlName.test(name) && !lowerSqlName.test(name);

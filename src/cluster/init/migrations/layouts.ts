@@ -23,7 +23,6 @@ import {
   type Migration,
   type MigrationLayout,
 } from './folder.ts';
-import type { LineRules } from './up-part.ts';
 
 /** `top` has the entries of the folder itself. Null: the folder is not of this tool. */
 type FindLayout = (folder: string, top: readonly string[]) => MigrationLayout | null;
@@ -172,13 +171,6 @@ export function findMigrationLayout(folder: string, top: readonly string[]): Mig
     if (layout !== null) return layout;
   }
   return null;
-}
-
-/** For a migration that runs as a plain script: its down part still must not run, and a placeholder still gets its warning. */
-export function guessLineRules(path: string): LineRules {
-  const mark = /^--[ \t]*(?:(\+goose)[ \t]+|migrate:)down\b/im.exec(readHead(path));
-  if (mark !== null) return { markedBy: mark[1] === undefined ? 'dbmate' : 'goose' };
-  return /^(?:[VB][\d._]+|R)__/.test(basename(path)) ? { hasPlaceholders: true } : {};
 }
 
 /** Whether each script is plain SQL, and has a number of its own. */
