@@ -119,8 +119,7 @@ export const drillCommand = defineCommand({
         'timeout for the setup, each startup of the server, --verify and --count (default: 60s, and none for the setup)',
       ),
       ...clusterOptions,
-      // Completion still offers every engine, because its words are a released interface.
-      engine: { ...startOptions.engine, summary: offerEngines(drilledEngines).summary },
+      engine: offerEngines(drilledEngines),
       nodes: seriesNodesOption,
       check: defineCheckOption('drill'),
     },
@@ -219,7 +218,7 @@ function explainMissingServer(hasProbe: boolean): string {
     : `${need} It also needs a probe: one request that makes the server write, after -- or as \`probe:\`. To try a drill first, run \`replab init --example orders\`.`;
 }
 
-/** `lose-reply` is also a trap of a sweep, and existing files have `only: lose-reply` for that. It means the drill only beside `count`. */
+/** A sweep reads the same replab.yaml, and has a trap `lose-reply` too. So `only: lose-reply` means the scenario only beside `count`. */
 function dropSweepTraps({ only, count }: Pick<DrillOptions, 'only' | 'count'>): readonly ScenarioSelection[] {
   return count === null ? only.filter(({ scenario }) => scenario !== 'lose-reply') : only;
 }
