@@ -102,7 +102,7 @@ export interface Option<T> {
   readonly repeatAdvice?: string;
   /** Its values on the command line follow those of replab.yaml, and do not replace them. */
   readonly addsToFile?: true;
-  /** Ignored in replab.yaml, because existing files set a key of this name for other commands. */
+  /** Ignored in replab.yaml, where the key of this name belongs to other commands: a sweep's `verify` need not suit a drill. */
   readonly isCommandLineOnly?: true;
   /** Unless its value is `none`, the command ignores these keys of replab.yaml, which the file has for other commands. */
   readonly replaces?: readonly string[];

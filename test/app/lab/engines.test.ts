@@ -63,7 +63,7 @@ describe('a lab for several engines', () => {
     expect(findLabOn(lab, 'etcd')).toBeNull();
   });
 
-  test('keeps its released file for `--engine replab` if its version is only for a comparison', () => {
+  test('keeps its main file for `--engine replab` if its version is only for a comparison', () => {
     const lab = openLab(join(root, 'labs'), 'quorums');
     const files = [false, true].map((isCompared) => findLabOn(lab, 'replab', isCompared)!.file);
     expect(files).toEqual([lab.file, expect.stringMatching(/labs.engines.quorums.md$/)]);

@@ -14,7 +14,7 @@ export interface LabProgress {
   readonly answers: readonly (boolean | null)[];
   /** The answer that the reader has chosen in the next chapter. */
   readonly choice?: number;
-  /** The reader has reached the end once. A second reading does not take that back. The releases lack this field. */
+  /** The reader has reached the end once. A second reading does not take that back. Older stored progress lacks this field. */
   readonly done?: boolean;
 }
 
@@ -100,7 +100,7 @@ export function saveProgress(
   }
 }
 
-/** An empty file says whether the last `lab next` had `--tour`. Older releases write only the one of the tour. */
+/** An empty file says whether the last `lab next` had `--tour`. */
 function choicePath(root: string, isTour: boolean): string {
   return join(root, isTour ? '.lab-tour' : '.lab-course');
 }

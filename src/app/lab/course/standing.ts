@@ -73,7 +73,7 @@ export function findDoneLabs(root: string): ReadonlySet<string> {
   return new Set(names);
 }
 
-/** For the progress of releases, which lacks `done`. It loads no parser, because a bare `replab` has to be quick. */
+/** For stored progress that lacks `done`. It loads no parser, because a bare `replab` has to be quick. */
 function countChapters(name: string): number {
   return readFileSync(findLabFile(ownLabs(), name), 'utf8').match(/^## Predict/gm)?.length ?? 1;
 }

@@ -54,7 +54,7 @@ export function digestLab(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>): stri
   );
 }
 
-/** In older answer files, the digest includes the sentences of points, and before 0.2.0 also trailing spaces. */
+/** Also reads the digests of older answer files, which include the sentences of points, and in those of 0.1.0 also trailing spaces. */
 export function isDigestOf(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>, digest: string): boolean {
   const lines = removeSolutions(lab).split('\n');
   return [digestLab(lab), digestLines(lines), digestLines(lines.map((line) => line.trimEnd()))].includes(

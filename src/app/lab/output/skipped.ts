@@ -42,7 +42,7 @@ function hasLabs(dir: string): boolean {
   return tryOr(() => suiteNames(dir), []).some((name) => mayBeLab(findLabFile(dir, name)));
 }
 
-/** The releases take `failover` for the built-in lab, also if the current folder has a folder of that name. */
+/** The name of a built-in lab, such as `failover`, means that lab everywhere, and so hides a folder of that name. */
 export function noteHiddenFolder(word: string): readonly string[] {
   return hasLabs(word) ? [`${word} means the lab of that name. For your folder, write ${word}/`] : [];
 }
@@ -52,7 +52,7 @@ export function noteSkippedParts(lab: Lab): readonly string[] {
     ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${escapeControls(name)}.`,
   );
   const marks = lab.markFlaws.map(({ line, why }) => `${lab.file}:${line}: ${why}`);
-  // A script with such a command is refused. A lab of only questions is not, because the releases run it.
+  // A script with such a command is refused. A lab of only questions runs no check that could be missed, and may ask about a command.
   const inText = blocksOf(lab).length + lab.tasks.length === 0 ? findCommandsInText(lab.sections) : [];
   const commands = inText.map((line) => `${lab.file}:${line}: ${commandInTextAdvice}`);
   return [...fields, ...marks, ...commands, ...noteSkippedBlocks(lab)];

@@ -8,7 +8,7 @@ import { weighScenario, type DrillReport, type ScenarioEntry, type ScenarioRun }
 import { drillVerdicts } from './verdicts.ts';
 import { drillScenarios, scenarioNames } from './scenarios.ts';
 
-/** The same missing timeout can give one of these with packet loss and the other without, as in 0.3.0 or on macOS. */
+/** The same missing timeout can give one of these with packet loss and the other without, as on macOS and in accepted files of 0.3.0. */
 const waitLabels: readonly string[] = [drillVerdicts.hangs.label, drillVerdicts['never-recovered'].label];
 
 /** Holds the results of a drill against the file of accepted results. */
@@ -96,12 +96,12 @@ export class DrillAcceptor {
   }
 }
 
-/** The labels that the same failure gets in other releases, or on other systems. An entry with one of them accepts the run too. */
+/** The labels that the same failure has in older accepted files, or on other systems. An entry with one of them accepts the run too. */
 function listOtherLabels({ scenario, verdict, stuckAt }: ScenarioRun): readonly string[] {
   const isWait =
     drillScenarios[scenario].addresses.includes('blackhole') &&
     waitLabels.includes(drillVerdicts[verdict].label);
-  // Up to 0.5.0, a server that needs the old leader was blamed on the data.
+  // Accepted files up to 0.5.0 have the label of lasting damage for a server that needs the old leader.
   return [
     ...(isWait ? waitLabels : []),
     ...(stuckAt === undefined ? [] : [drillVerdicts['lasting-damage'].label]),

@@ -1,6 +1,6 @@
 /**
  * What a drill can see beside a recovery. Each finding has a value of `--check`, which makes it a failure. Without the check,
- * it is a note that names the check, because it must not fail a drill that has passed with an earlier release.
+ * it is a note that names the check, and the drill is judged by the recovery alone, as docs/drills-reference.md says.
  */
 import { count } from '../../../lib/text.ts';
 import type { DrillCheck } from '../host.ts';

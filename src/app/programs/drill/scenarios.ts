@@ -43,9 +43,9 @@ export interface DrillScenario {
   readonly losesLeader?: true;
   /** The server has to survive refused connections. */
   readonly testsRefusal?: true;
-  /** It runs only with `--only` or `--all`, because it must not fail a drill that has passed with an earlier release. */
+  /** It runs only with `--only`, `--all` or its check, because it tests a choice, such as a query timeout, that a correct server may not make. */
   readonly isOptIn?: true;
-  /** Only `--only` runs it. `--all` does not, because it must not fail a drill that has passed with that option in an earlier release. */
+  /** Only `--only` runs it. It is not decided without `--count` or `--verify`, and can cost `--within` for each query. */
   readonly isOnRequest?: true;
   /** It counts the requests or writes of the program, so replab makes none of its own during the fault. */
   readonly countsTraffic?: true;
