@@ -230,7 +230,7 @@ test('--json has the files and the warnings of a folder, and -q hides no warning
     stdout: expect.stringContaining('${name}'),
     stderr: expect.stringMatching(/Flyway would replace.*restart at 0/s),
   });
-  const { init } = (await json('up', ...flags)) as { init: InitReport };
+  const { init } = await json<{ init: InitReport }>('up', ...flags);
   expect(init.folders).toMatchObject([{ applied: ['V1__a.sql'], leftOut: ['U1__a.sql'] }]);
   expect(init.messages[0]).toContain('has the layout of Flyway');
   expect(init.warnings[0]).toMatch(/^\S+V1__a\.sql, line 1: Flyway would replace/);
