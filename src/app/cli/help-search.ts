@@ -162,8 +162,7 @@ function isPrefix(term: string): boolean {
 const stems = new Map<string, string>();
 
 function stem(word: string): string {
-  if (!stems.has(word)) stems.set(word, stemmer(word));
-  return stems.get(word)!;
+  return stems.getOrInsertComputed(word, stemmer);
 }
 
 /** The first excerpt that shows most of the terms. */

@@ -111,8 +111,7 @@ export function plotGauge(gauge: Gauge, snapshots: readonly Snapshot[], range: T
     for (const { id, replicas } of nodes) {
       for (const replica of replicas) {
         const name = replicas.length > 1 ? `${id} shard ${replica.shard}` : id;
-        const points = bySeries.get(name) ?? [];
-        bySeries.set(name, points);
+        const points = bySeries.getOrInsert(name, []);
         const value = readGauge(gauge, { ...replica });
         if (points.at(-1)?.[1] !== value) points.push([Math.max(tMs, range.fromMs), value]);
       }

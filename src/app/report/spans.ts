@@ -35,7 +35,7 @@ class OpenRanges<T extends object> {
 
   /** Does nothing if a range of this name is open. */
   begin(name: string, fromMs: number, about: T): void {
-    if (!this.#open.has(name)) this.#open.set(name, { ...about, fromMs });
+    this.#open.getOrInsert(name, { ...about, fromMs });
   }
 
   end(toMs: number, isMeant: (range: T, name: string) => boolean): void {

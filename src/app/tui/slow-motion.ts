@@ -114,9 +114,7 @@ export class SlowMotion {
   }
 
   #stateAfter(done: number): FilmState {
-    const state = this.#states.get(done) ?? this.#film.stateAfter(done);
-    this.#states.set(done, state);
-    return state;
+    return this.#states.getOrInsertComputed(done, () => this.#film.stateAfter(done));
   }
 }
 

@@ -71,9 +71,7 @@ export function findAnomalies(history: History): Found {
   const findings = new Map<Checker, Finding>();
   const findingOf = (checker: Checker): Finding | null => {
     if (!claims.includes(checker.name)) return null;
-    const finding = findings.get(checker) ?? judgeHistory(checker, subject, isTimeUp);
-    findings.set(checker, finding);
-    return finding;
+    return findings.getOrInsertComputed(checker, () => judgeHistory(checker, subject, isTimeUp));
   };
   const figureOf = (checker: Checker, figure: string): number | null =>
     findingOf(checker)?.figures?.[figure] ?? null;

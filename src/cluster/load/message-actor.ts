@@ -34,17 +34,15 @@ export function createMessageActor(
 ): Actor {
   const { name, spec, kind } = cluster;
   const messengers = new Map<NodeId, Messenger>();
+  const openMessenger = (node: NodeId): Messenger =>
+    kind.access.openMessenger!(targetIn(snapshot, node, endpointIn(cluster, plan.region))!);
   const send = async (
     node: NodeId,
     { body, take, expected, mayMissKey, withinMs = plan.withinMs }: MessageCall,
   ): Promise<CallResult> => {
     const empty = { node, answer: null, at: null };
-    if (!messengers.has(node))
-      messengers.set(
-        node,
-        kind.access.openMessenger!(targetIn(snapshot, node, endpointIn(cluster, plan.region))!),
-      );
-    const exchange = await messengers.get(node)!.send(body, as, withinMs);
+    const messenger = messengers.getOrInsertComputed(node, openMessenger);
+    const exchange = await messenger.send(body, as, withinMs);
     if (exchange.type !== 'reply') {
       const missesKey = exchange.code === errorCodes.noSuchKey;
       if (mayMissKey === true && missesKey) return empty;

@@ -28,14 +28,12 @@ export function listNewIncarnations(events: readonly ClusterEvent[]): readonly N
  */
 export function createAbsenceCheck(events: readonly ClusterEvent[]): (node: NodeId, atMs: number) => boolean {
   const byNode = new Map<NodeId, readonly ClusterEvent[]>();
+  const listLifecycle = (id: NodeId): readonly ClusterEvent[] =>
+    events.filter(({ name, node }) =>
+      node === id ? isOneOf(name, 'node-added', 'started') : isOneOf(name, 'up', 'reset', 'down'),
+    );
   return (id, atMs) => {
-    let lifecycle = byNode.get(id);
-    if (lifecycle === undefined) {
-      lifecycle = events.filter(({ name, node }) =>
-        node === id ? isOneOf(name, 'node-added', 'started') : isOneOf(name, 'up', 'reset', 'down'),
-      );
-      byNode.set(id, lifecycle);
-    }
+    const lifecycle = byNode.getOrInsertComputed(id, listLifecycle);
 
     const nextIndex = findBoundary(lifecycle, ({ tMs }) => tMs <= atMs);
     const previous = lifecycle[nextIndex - 1]?.name;

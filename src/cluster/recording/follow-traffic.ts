@@ -93,8 +93,7 @@ export class TrafficFollower {
   }
 
   #readBatches<R>(name: string, files: readonly JournalFile[], maxBytes: number): readonly Batch<R>[] {
-    const tail = this.#tails.get(name) ?? new JournalTail();
-    this.#tails.set(name, tail);
+    const tail = this.#tails.getOrInsertComputed(name, () => new JournalTail());
     const { lines, hasSkipped } = tail.read(files, maxBytes);
     const batches = lines.flatMap((line) => parseBatch<R>(line) ?? []);
     if (hasSkipped)

@@ -90,8 +90,7 @@ export class OperationLinker {
 
     const [sequence, index] = write.mark;
     const stream = `${to} ${from} ${shard} ${sequence}`;
-    if (!this.#unacknowledged.has(stream)) this.#unacknowledged.set(stream, []);
-    this.#unacknowledged.get(stream)!.push({ index, arrivedUs, ref });
+    this.#unacknowledged.getOrInsert(stream, []).push({ index, arrivedUs, ref });
     return ref;
   }
 

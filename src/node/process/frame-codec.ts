@@ -82,13 +82,13 @@ const encodedEntries = new WeakMap<readonly Entry[], Buffer>();
 function encodeMessage(message: Message): Pieces {
   const { entries } = message;
   if (entries === undefined) return [JSON.stringify(message)];
-  let encoded = encodedEntries.get(entries);
-  if (encoded === undefined) {
-    encoded = Buffer.from(formatEntries(entries));
-    encodedEntries.set(entries, encoded);
-  }
+  const encoded = encodedEntries.getOrInsertComputed(entries, encodeEntries);
   const others = JSON.stringify({ ...message, entries: undefined });
   return [`${others.slice(0, -1)},"entries":`, encoded, '}'];
+}
+
+function encodeEntries(entries: readonly Entry[]): Buffer {
+  return Buffer.from(formatEntries(entries));
 }
 
 function splitBody(body: Buffer, classNumber: number): readonly Buffer[] {

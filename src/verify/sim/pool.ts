@@ -109,14 +109,12 @@ class Pool {
 
   /** The promise of a seed's report. Either the worker or the caller may need it first. */
   #reportOf(seed: number): PromiseWithResolvers<SimReport> {
-    let pending = this.#reports.get(seed);
-    if (pending === undefined) {
-      pending = Promise.withResolvers<SimReport>();
+    return this.#reports.getOrInsertComputed(seed, () => {
+      const pending = Promise.withResolvers<SimReport>();
       // The promise may be rejected before `report` waits for it. Without a handler, that would end the process.
       pending.promise.catch(() => {});
-      this.#reports.set(seed, pending);
-    }
-    return pending;
+      return pending;
+    });
   }
 }
 

@@ -152,11 +152,7 @@ function recordMotion(
   const lines: Line[] = [];
   const indexes = new Map<string, number>();
   const record = (drawn: readonly Line[]): readonly number[] =>
-    drawn.map((line) => {
-      const key = JSON.stringify(line);
-      if (!indexes.has(key)) indexes.set(key, lines.push(line) - 1);
-      return indexes.get(key)!;
-    });
+    drawn.map((line) => indexes.getOrInsertComputed(JSON.stringify(line), () => lines.push(line) - 1));
   const length = motion.total > maxStops ? 0 : motion.total;
   const stops = Array.from({ length }, (_, i) => record(draw(motion.momentOf(i + 1))));
   const moments = motion.listMoments().filter((_, i) => i % frameStride === 0);

@@ -127,7 +127,7 @@ function alikeOf(nodes: readonly NodeResult[]): readonly (readonly NodeId[])[] {
   for (const node of nodes) {
     if (node.state === 'unknown' || node.keys.length === 0) continue;
     const held = JSON.stringify(node.keys.map(({ key, state, node: value }) => [key, state, value]));
-    alike.set(held, [...(alike.get(held) ?? []), node.node]);
+    alike.getOrInsert(held, []).push(node.node);
   }
   return [...alike.values()];
 }
@@ -174,9 +174,7 @@ function statesOf(nodes: readonly NodeResult[]): readonly Line[] {
   const said = new Map<string, { readonly span: Exclude<Span, string>; readonly ids: NodeId[] }>();
   for (const node of nodes) {
     const span = stateOf(node);
-    const before = said.get(span[1]);
-    if (before === undefined) said.set(span[1], { span, ids: [node.node] });
-    else before.ids.push(node.node);
+    said.getOrInsert(span[1], { span, ids: [] }).ids.push(node.node);
   }
   const order = ['bad', 'caution', 'dim', 'good'];
   const all = [...said.values()].toSorted((a, b) => order.indexOf(a.span[0]) - order.indexOf(b.span[0]));

@@ -8,16 +8,15 @@ const contexts = new Map<string, SecureContext>();
 /** The options of `tls.connect`. They name the server, because the connection may lead to a link on 127.0.0.1. */
 export function buildTlsOptions(tls: TlsSettings): ConnectionOptions {
   const { name, verifies, cert, key, minVersion, maxVersion } = tls;
-  const id = JSON.stringify(tls);
-  if (!contexts.has(id)) {
+  const secureContext = contexts.getOrInsertComputed(JSON.stringify(tls), () => {
     const ca =
       tls.ca ?? (verifies ? [...new Set([...getCACertificates(), ...getCACertificates('system')])] : []);
     // Node.js reads only the first certificate revocation list of a PEM text, so the text is split.
     const crl = tls.crl?.match(/-----BEGIN X509 CRL-----[^-]+-----END X509 CRL-----/g) ?? tls.crl;
-    contexts.set(id, createSecureContext({ ca, crl, cert, key, minVersion, maxVersion }));
-  }
+    return createSecureContext({ ca, crl, cert, key, minVersion, maxVersion });
+  });
   return {
-    secureContext: contexts.get(id),
+    secureContext,
     host: name,
     rejectUnauthorized: verifies,
     ...(isIP(name) === 0 && { servername: name }),

@@ -166,7 +166,7 @@ export class FaultControl {
     }
     record.change({ faults: added.faults, nextFault: id === `f${nextFault}` ? nextFault + 1 : nextFault });
     const atMs = nowMs();
-    if (!this.#since.has(id)) this.#since.set(id, atMs);
+    this.#since.getOrInsert(id, atMs);
     this.#endings.set(id, forMs === undefined ? null : atMs + forMs);
     const { reach, nodes, ...counted } = await carryOut(this.#world, faults, added.faults);
     const replaced = this.#retire(added.replaced, counted);

@@ -18,17 +18,16 @@ export class NodeHits {
 
   note(process: ProcessIdentity, hits: ConditionHits): void {
     for (const [fault, counts] of Object.entries(hits)) {
-      const byProcess = this.#counts.get(fault) ?? new Map<string, Counts>();
-      this.#counts.set(fault, byProcess.set(`${process.pid} ${process.startTime}`, counts));
+      this.#counts.getOrInsert(fault, new Map()).set(`${process.pid} ${process.startTime}`, counts);
     }
   }
 
   /** Adds hits that the supervisor counts, because no process of the node can. */
   count(fault: string, hits: Counts): void {
-    const byProcess = this.#counts.get(fault) ?? new Map<string, Counts>();
+    const byProcess = this.#counts.getOrInsert(fault, new Map());
     const before = byProcess.get(supervisorKey) ?? {};
     const sums = Object.entries(hits).map(([what, count]) => [what, (before[what] ?? 0) + count] as const);
-    this.#counts.set(fault, byProcess.set(supervisorKey, { ...before, ...Object.fromEntries(sums) }));
+    byProcess.set(supervisorKey, { ...before, ...Object.fromEntries(sums) });
   }
 
   /** The counts of a fault. Those in `names` that no process has reported are 0. */

@@ -61,8 +61,7 @@ export class ReplicaProbe implements WriteWatch {
         const ms = holders.includes(node) ? 0 : await this.#measure(() => this.#has(node, key, dot), atMs);
         // A node from which the key has moved away does not miss it.
         if (ms === null && !(await findHomes()).includes(node)) return;
-        if (!this.#times.has(node)) this.#times.set(node, []);
-        this.#times.get(node)!.push(ms);
+        this.#times.getOrInsert(node, []).push(ms);
       }),
     );
   }
@@ -82,10 +81,8 @@ export class ReplicaProbe implements WriteWatch {
     const view = (await this.#snapshot()).nodes.find(({ id, state }) => id === node && state === 'running');
     const address = view?.address.direct ?? null;
     if (address === null) return false;
-    if (!this.#connections.has(address)) this.#connections.set(address, openReplabConnection(address));
-    const exchange = await this.#connections
-      .get(address)!
-      .ask({ kind: 'versions', key }, { replicas: [node] }, answerMs);
+    const connection = this.#connections.getOrInsertComputed(address, openReplabConnection);
+    const exchange = await connection.ask({ kind: 'versions', key }, { replicas: [node] }, answerMs);
     if (exchange.type !== 'answer') {
       this.#connections.get(address)?.close();
       this.#connections.delete(address);

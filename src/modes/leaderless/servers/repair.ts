@@ -198,9 +198,8 @@ export function differUnderOneId(one: ByPart<HeldVersions>, other: ByPart<HeldVe
 function joinIds(all: readonly ByPart<HeldVersions>[]): VersionIds {
   const parts = new Map<string, Map<string, readonly string[]>>();
   for (const [name, keys] of all.flatMap((one) => [...one])) {
-    const joined = parts.get(name) ?? new Map<string, readonly string[]>();
+    const joined = parts.getOrInsert(name, new Map());
     for (const [key, { ids }] of keys) joined.set(key, [...new Set([...(joined.get(key) ?? []), ...ids])]);
-    parts.set(name, joined);
   }
   return parts;
 }

@@ -101,8 +101,9 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
   const values = new Map<string, unknown>();
   const valueOf = (key: string): unknown => {
     if (workload === undefined) return historyValue(leader.keys.get(key) ?? null);
-    if (!values.has(key)) values.set(key, workloads[workload as WorkloadName].inPage(key, leader.keys));
-    return values.get(key);
+    return values.getOrInsertComputed(key, () =>
+      workloads[workload as WorkloadName].inPage(key, leader.keys),
+    );
   };
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
   const writes = acknowledged.flatMap((write): LostChange[] => {

@@ -93,9 +93,12 @@ const builtins = new Map<string, StatementSync>();
 
 function callBuiltin(name: string, values: readonly SQLInputValue[]): SQLInputValue {
   const text = `select ${name}(${values.map(() => '?').join()})`;
-  calculator ??= new DatabaseSync(':memory:');
-  if (!builtins.has(text)) builtins.set(text, calculator.prepare(text));
-  const statement = builtins.get(text)!;
+  const statement = builtins.getOrInsertComputed(text, prepareBuiltin);
   statement.setReadBigInts(true);
   return Object.values(statement.get(...values)!)[0]!;
+}
+
+function prepareBuiltin(text: string): StatementSync {
+  calculator ??= new DatabaseSync(':memory:');
+  return calculator.prepare(text);
 }

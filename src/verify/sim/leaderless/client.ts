@@ -38,8 +38,7 @@ const keyLists = new Map<number, string[]>();
 
 /** The key with this index among those of k0, k1, k2, … that fall into the first `partitions` partitions. */
 function nameKey(index: number, partitions: number): string {
-  const keys = keyLists.get(partitions) ?? [];
-  keyLists.set(partitions, keys);
+  const keys = keyLists.getOrInsert(partitions, []);
   const lastNumber = Number(keys.at(-1)?.slice(1) ?? -1);
   for (let i = lastNumber + 1; keys.length <= index; i += 1) {
     if (partitionOf(`k${i}`) < partitions) keys.push(`k${i}`);

@@ -114,7 +114,7 @@ export class DiskMirrors {
   #syncKeys({ id: node, store }: SimNode, clocks: readonly ClockUpdate[]): readonly KeyUpdate[] {
     const mirror = this.diskOf(node);
     const rows = new Map(store.versions.page(null, allKeys).map((row) => [row.key, row]));
-    for (const key of rows.keys()) if (!this.keys.has(key)) this.keys.set(key, partitionOf(key));
+    for (const key of rows.keys()) this.keys.getOrInsertComputed(key, partitionOf);
 
     // The old versions are read first, while the mirror still has the old floors.
     const withNewFloor = clocks

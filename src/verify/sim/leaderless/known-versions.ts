@@ -73,12 +73,11 @@ export class KnownVersions {
       }));
       return;
     }
-    const all = this.#byKey.get(key) ?? [];
+    const all = this.#byKey.getOrInsert(key, []);
     // A write that names no context replaces what its node has read for it.
     const context = this.#tries.contextOf(key, version) ?? clockBefore(clock, version);
     const added: KnownVersion = { ...version, key, index: all.length, context };
     this.#byDot.set(name, added);
-    this.#byKey.set(key, all);
     all.push(added);
     this.#tries.made(version);
   }

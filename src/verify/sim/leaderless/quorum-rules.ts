@@ -81,8 +81,8 @@ export class QuorumRules {
     must(hasQuorum, 'a write is acknowledged when as many homes have it as its client waits for', facts);
 
     this.#acknowledged.add(key, written);
-    if (!this.#strictByLevel.has(level)) this.#strictByLevel.set(level, new GrowingClocks());
-    if (standIns.length === 0) this.#strictByLevel.get(level)!.add(key, written);
+    const strict = this.#strictByLevel.getOrInsertComputed(level, () => new GrowingClocks());
+    if (standIns.length === 0) strict.add(key, written);
   }
 
   /** Called when a read begins. The result goes to `checkRead`. */
@@ -145,12 +145,10 @@ export class QuorumRules {
   /** The settings of a cluster like this one, but with these default levels. */
   #parseLevels(w: string, r: string): LeaderlessSettings {
     const { n, perRegion } = this.#facts.settings;
-    const name = `${w} ${r}`;
-    if (!this.#parsedLevels.has(name)) {
+    return this.#parsedLevels.getOrInsertComputed(`${w} ${r}`, () => {
       const regionCounts = Object.entries(perRegion ?? {}).map(([region, count]) => `${region}:${count}`);
-      this.#parsedLevels.set(name, leaderlessSettings({ n: regionCounts.join() || String(n), w, r }, []));
-    }
-    return this.#parsedLevels.get(name)!;
+      return leaderlessSettings({ n: regionCounts.join() || String(n), w, r }, []);
+    });
   }
 }
 

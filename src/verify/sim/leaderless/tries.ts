@@ -27,8 +27,7 @@ export class TriedWrites {
   stepped(request: Request): void {
     const name = nameOfRequest(request);
     if (name === null) return;
-    const tries = this.#tries.get(name) ?? { request, stepped: 0, withoutEffect: 0, made: 0 };
-    this.#tries.set(name, tries);
+    const tries = this.#tries.getOrInsert(name, { request, stepped: 0, withoutEffect: 0, made: 0 });
     tries.stepped += 1;
   }
 

@@ -44,7 +44,7 @@ export class MadeChanges {
     });
 
     // The change replaces the versions that its writer had seen.
-    const changesOfKey = this.#byKey.get(key) ?? [];
+    const changesOfKey = this.#byKey.getOrInsert(key, []);
     const seenByWriter = change.context ?? past;
     for (const { change: older, replacers } of changesOfKey) {
       const isReplaced = mayReplace(version, older.version) && covers(seenByWriter, older.version);
@@ -53,7 +53,6 @@ export class MadeChanges {
 
     const made = { change, past, replacers: [] };
     changesOfKey.push(made);
-    this.#byKey.set(key, changesOfKey);
     this.#byDot.set(`${version.actor}/${version.counter}`, made);
   }
 

@@ -217,9 +217,10 @@ class RowCollector {
   }
 
   #catalogOf(database: number): ForkCatalog {
-    if (!this.#catalogs.has(database))
-      this.#catalogs.set(database, new ForkCatalog(this.#databases, database, this.#main));
-    return this.#catalogs.get(database)!;
+    return this.#catalogs.getOrInsertComputed(
+      database,
+      () => new ForkCatalog(this.#databases, database, this.#main),
+    );
   }
 }
 
