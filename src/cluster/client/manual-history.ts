@@ -21,6 +21,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { openFile } from '../os/open-file.ts';
 import { readRecord } from '../state/cluster-record.ts';
 import { errorTable } from '../control/errors/error-table.ts';
 import { ReplabError, stateFileError } from '../control/errors/errors.ts';
@@ -191,14 +192,10 @@ function createHistory(path: string, about: Header & { readonly beganMs: number 
 
 /** The recording time from which the times in the history count. It stands within the first 100 bytes. */
 function readBeganMs(path: string): number {
-  const file = openSync(path, 'r');
-  try {
-    const head = Buffer.alloc(100);
-    readSync(file, head);
-    return Number(/"beganMs":([\d.]+)/.exec(head.toString())?.[1] ?? 0);
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path, 'r');
+  const head = Buffer.alloc(100);
+  readSync(file.fd, head);
+  return Number(/"beganMs":([\d.]+)/.exec(head.toString())?.[1] ?? 0);
 }
 
 /**

@@ -1,4 +1,5 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { fstatSync, readSync } from 'node:fs';
+import { openFile } from './open-file.ts';
 
 export interface FilePart {
   readonly bytes: Buffer;
@@ -8,15 +9,11 @@ export interface FilePart {
 
 /** Reads at most `max` bytes of a file that may grow meanwhile. `findStart` chooses their place from its size. */
 export function readFilePart(path: string, max: number, findStart: (size: number) => number): FilePart {
-  const file = openSync(path, 'r');
-  try {
-    const { size } = fstatSync(file);
-    const start = Math.max(0, findStart(size));
-    const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(max, size - start)));
-    return { bytes: buffer.subarray(0, readSync(file, buffer, 0, buffer.length, start)), start };
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path, 'r');
+  const { size } = fstatSync(file.fd);
+  const start = Math.max(0, findStart(size));
+  const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(max, size - start)));
+  return { bytes: buffer.subarray(0, readSync(file.fd, buffer, 0, buffer.length, start)), start };
 }
 
 /** The bytes of a file from `from` on, or the last `max` of them. */

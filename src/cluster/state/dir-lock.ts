@@ -6,7 +6,7 @@ import { paths } from './state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** Keep a reference until `release`: garbage collection closes the file, and that ends the lock. */
-export interface DirLock {
+export interface DirLock extends Disposable {
   /**
    * False once the locked directory has been removed, replaced or renamed. Another process may then use the same path,
    * so do not change or remove anything there, not even the socket's file.
@@ -49,7 +49,8 @@ function takeLock(path: string): DirLock | null {
     // Since the file was opened, its last holder may have removed the directory, and another process may have made a
     // new one.
     if (before !== null && before === inodeOf(path)) {
-      return { isOurs: () => isSameFile(before, path), release: () => db.close() };
+      const release = (): void => db.close();
+      return { isOurs: () => isSameFile(before, path), release, [Symbol.dispose]: release };
     }
     db.close();
   }

@@ -122,13 +122,9 @@ async function cleanUpAgain(dir: string, { reaper, phase }: ClusterRecord): Prom
 async function withLock<T>(root: string, name: string, act: (dir: string) => Promise<T>): Promise<T> {
   const dir = clusterDir(root, name);
   if (!existsSync(dir)) throw noSuchCluster(root, name);
-  const lock = await lockCluster(dir);
+  using lock = await lockCluster(dir);
   if (lock === null) throw new ReplabError('unresponsive', { cluster: name, pid: null });
-  try {
-    return await act(dir);
-  } finally {
-    lock.release();
-  }
+  return await act(dir);
 }
 
 /** A killed process holds its locks until its last thread has ended, which is shortly after the process is gone. */

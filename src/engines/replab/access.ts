@@ -28,14 +28,14 @@ export const replabAccess: EngineAccess = {
   async readKeys({ name }, _snapshot, view, prefix) {
     const found = new Map<string, string>();
     for (const { shard } of view.replicas) {
-      const reader = openNodeReader(view, { cluster: name, shard });
-      await scanPrefix(prefix, (after) => reader.page(after || null, pageKeys), found).finally(reader.close);
+      using reader = openNodeReader(view, { cluster: name, shard });
+      await scanPrefix(prefix, (after) => reader.page(after || null, pageKeys), found);
     }
     return found;
   },
   async readLogPositions({ name }, view, shard) {
-    const reader = openNodeReader(view, { cluster: name, shard });
-    return await reader.contents().finally(reader.close);
+    using reader = openNodeReader(view, { cluster: name, shard });
+    return await reader.contents();
   },
   revealUrl: (_cluster, { address }) => ({ url: `redis://${address}` }),
 };

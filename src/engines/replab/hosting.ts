@@ -3,8 +3,9 @@
  * closes. Loading a node's code takes time, so `startAhead` spawns the processes early, and `start` takes them over.
  */
 import { spawn } from 'node:child_process';
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { openFile } from '../../cluster/os/open-file.ts';
 import { hasExited, identifyChild, markVariable } from '../../cluster/os/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts';
 import type { NodeRunner } from '../../cluster/servers/node-runner.ts';
@@ -37,30 +38,26 @@ export const replabRunner: NodeRunner = {
 const startedAhead = new Map<string, ReturnType<typeof spawnNode>>();
 
 function spawnNode(node: NodeId, logFile: string, mark: string) {
-  const log = openSync(logFile, 'a', 0o600);
-  try {
-    const logStart = fstatSync(log).size;
-    const wrapper = parentDeathCommand() ?? [];
-    const [command, ...args] = [...wrapper, process.execPath, ...nodeFlags, entryFile('node')] as const;
-    // Not execa, which is made for commands with a result. A node has an IPC channel instead.
-    // From source, a node runs without tsx: Node.js strips the types itself, and a loader would take longer than the node.
-    const child = spawn(command, args, {
-      stdio: ['ignore', log, log, 'ipc'],
-      env: { ...process.env, [markVariable]: mark },
-      // JSON is cheaper here than the structured clone of `advanced`, and enough for these messages.
-      serialization: 'json',
-    });
-    // Without a listener, a program that cannot be run would end the supervisor. `pid` is checked below.
-    child.on('error', () => {});
-    const identity = identifyChild(child);
-    if (identity === null) {
-      child.kill('SIGKILL');
-      throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
-    }
-    return { child, identity, logStart };
-  } finally {
-    closeSync(log);
+  using log = openFile(logFile, 'a', 0o600);
+  const logStart = fstatSync(log.fd).size;
+  const wrapper = parentDeathCommand() ?? [];
+  const [command, ...args] = [...wrapper, process.execPath, ...nodeFlags, entryFile('node')] as const;
+  // Not execa, which is made for commands with a result. A node has an IPC channel instead.
+  // From source, a node runs without tsx: Node.js strips the types itself, and a loader would take longer than the node.
+  const child = spawn(command, args, {
+    stdio: ['ignore', log.fd, log.fd, 'ipc'],
+    env: { ...process.env, [markVariable]: mark },
+    // JSON is cheaper here than the structured clone of `advanced`, and enough for these messages.
+    serialization: 'json',
+  });
+  // Without a listener, a program that cannot be run would end the supervisor. `pid` is checked below.
+  child.on('error', () => {});
+  const identity = identifyChild(child);
+  if (identity === null) {
+    child.kill('SIGKILL');
+    throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
   }
+  return { child, identity, logStart };
 }
 
 export const replabHosting: EngineHosting = {

@@ -16,7 +16,7 @@ import { errorOfFailure, isDone, resultAs, type Exchange } from '../../cluster/c
  * Reads the data of one node in one shard, past the proxy. So `diff` and `log` show the real data of the node, even if
  * links are cut. All methods throw ReplabError `node-down` or `node-silent` if the node does not answer.
  */
-export interface NodeReader {
+export interface NodeReader extends Disposable {
   readonly node: NodeId;
   /** Keys in order after `after`, all at one position. */
   page(after: string | null, limit: number): Promise<KeyPage>;
@@ -111,6 +111,7 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
       return starts === null || received === null ? null : { starts, last: received };
     },
     close: () => connection.close(),
+    [Symbol.dispose]: () => connection.close(),
   };
 }
 
@@ -146,8 +147,8 @@ export async function tryReading<T extends object>(
 ): Promise<T | string> {
   if (view.state !== 'running') return `it is ${view.state}`;
   try {
-    const reader = openNodeReader(view, { cluster, shard: 0 });
-    return await read(reader).finally(() => reader.close());
+    using reader = openNodeReader(view, { cluster, shard: 0 });
+    return await read(reader);
   } catch (error) {
     if (error instanceof ReplabError && error.code === 'turn-failed')
       return `its store failed: ${error.facts['detail']}`;

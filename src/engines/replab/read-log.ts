@@ -22,12 +22,8 @@ export async function* readNodeLog(
 ): AsyncGenerator<EntryItem> {
   const last = view.received?.index ?? 0;
   const from = after === 'end' ? last : Math.max(after, last - (limit ?? last));
-  const reader = openNodeReader(view, { cluster: cluster.name, shard });
-  try {
-    yield* follow ? followLog(reader, from, signal) : listLog(reader, from, last);
-  } finally {
-    reader.close();
-  }
+  using reader = openNodeReader(view, { cluster: cluster.name, shard });
+  yield* follow ? followLog(reader, from, signal) : listLog(reader, from, last);
 }
 
 /**

@@ -30,17 +30,13 @@ import type { LogRow } from './log-rows.ts';
  * writing. It yields after every few rows, and the caller may stop it there.
  */
 export function* auditData(file: string, format: LogFormat): Generator<void, string | null> {
-  const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
-  try {
-    sql.exec('begin');
-    const differs =
-      (yield* auditRows(sql, file, format)) ??
-      (yield* auditLog(sql, file)) ??
-      (yield* auditVersions(sql, file));
-    return differs === null ? null : `${file} was changed by another program, or is damaged: ${differs}.`;
-  } finally {
-    sql.close();
-  }
+  using sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
+  sql.exec('begin');
+  const differs =
+    (yield* auditRows(sql, file, format)) ??
+    (yield* auditLog(sql, file)) ??
+    (yield* auditVersions(sql, file));
+  return differs === null ? null : `${file} was changed by another program, or is damaged: ${differs}.`;
 }
 
 /** The number of rows between two yields. */

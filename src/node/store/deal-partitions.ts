@@ -15,25 +15,19 @@ import { versionTables } from './version-tables.ts';
 export function replacePartitions(dir: string, sources: ReadonlyMap<string, readonly number[]>): void {
   const file = join(dir, dataFileName(0));
   withStoreErrors(file, () => {
-    const sql = new DatabaseSync(file);
-    try {
-      sql.exec(
-        'delete from replab_version; delete from replab_partition; delete from replab_version_journal',
-      );
-      const tables = versionTables(sql, () => {});
-      for (const [source, partitions] of sources) {
-        const sourceFile = join(source, dataFileName(0));
-        sql.prepare('attach ? as source').run(sourceFile);
-        sql.exec(`begin; ${partitions.map(copyPartition).join('')}`);
+    using sql = new DatabaseSync(file);
+    sql.exec('delete from replab_version; delete from replab_partition; delete from replab_version_journal');
+    const tables = versionTables(sql, () => {});
+    for (const [source, partitions] of sources) {
+      const sourceFile = join(source, dataFileName(0));
+      sql.prepare('attach ? as source').run(sourceFile);
+      sql.exec(`begin; ${partitions.map(copyPartition).join('')}`);
 
-        // The newest rows of the source are in its journal, and not yet in its tables.
-        const pending: PendingVersions = new Map();
-        Array.from(replayVersionRecords(sql, sourceFile, pending, 'source'));
-        for (const [id, part] of pending) if (partitions.includes(id)) writePending(tables, id, part);
-        sql.exec('commit; detach source');
-      }
-    } finally {
-      sql.close();
+      // The newest rows of the source are in its journal, and not yet in its tables.
+      const pending: PendingVersions = new Map();
+      Array.from(replayVersionRecords(sql, sourceFile, pending, 'source'));
+      for (const [id, part] of pending) if (partitions.includes(id)) writePending(tables, id, part);
+      sql.exec('commit; detach source');
     }
   });
 }

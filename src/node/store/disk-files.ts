@@ -115,12 +115,8 @@ function readWals(
 }
 
 async function syncFile(path: string): Promise<void> {
-  const handle = await open(path, 'r+');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, 'r+');
+  await handle.sync();
 }
 
 function ignoreMissing(error: NodeJS.ErrnoException): void {

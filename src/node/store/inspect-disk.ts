@@ -68,12 +68,8 @@ export function inspectDiscarded(dir: string, shard: number): readonly Discarded
 
 function readFile<T>(file: string, read: (sql: DatabaseSync) => T): T {
   return withStoreErrors(file, () => {
-    const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
-    try {
-      sql.exec('begin');
-      return read(sql);
-    } finally {
-      sql.close();
-    }
+    using sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
+    sql.exec('begin');
+    return read(sql);
   });
 }

@@ -126,14 +126,10 @@ export function lockNodeFile(options: NodeFileOptions): LockedNodeFile {
  */
 export function renameDisk(file: string, disk: DiskId): void {
   withStoreErrors(file, () => {
-    const sql = new DatabaseSync(file);
-    try {
-      sql.exec('pragma synchronous = full');
-      if (!hasSchema(sql)) return;
-      sql.prepare('update replab_node set disk = ?, boot = 0').run(disk);
-    } finally {
-      sql.close();
-    }
+    using sql = new DatabaseSync(file);
+    sql.exec('pragma synchronous = full');
+    if (!hasSchema(sql)) return;
+    sql.prepare('update replab_node set disk = ?, boot = 0').run(disk);
   });
 }
 

@@ -71,10 +71,6 @@ export const hintsCommand = defineCommand({
 });
 
 async function listHints(view: NodeView, cluster: string) {
-  const reader = openNodeReader(view, { cluster, shard: 0 });
-  try {
-    return (await reader.hints()).map((hint) => ({ node: view.id, ...hint }));
-  } finally {
-    reader.close();
-  }
+  using reader = openNodeReader(view, { cluster, shard: 0 });
+  return (await reader.hints()).map((hint) => ({ node: view.id, ...hint }));
 }

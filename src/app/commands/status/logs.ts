@@ -50,15 +50,11 @@ async function* items(who: string, lines: AsyncIterable<string>): AsyncGenerator
 
 /** Yields the last lines of a file, then new lines until `follow` is aborted. A missing file has no lines. */
 async function* tail(path: string, count: number, follow: AbortSignal | null): AsyncGenerator<string> {
-  const file = await openOrNull(path);
+  await using file = await openOrNull(path);
   if (file === null) return;
-  try {
-    const { lines, rest } = cut((await file.readFile()).toString('utf8'));
-    yield* [...lines, ...(follow === null && rest !== '' ? [rest] : [])].slice(-count);
-    if (follow !== null) yield* added(file, path, rest, follow);
-  } finally {
-    await file.close();
-  }
+  const { lines, rest } = cut((await file.readFile()).toString('utf8'));
+  yield* [...lines, ...(follow === null && rest !== '' ? [rest] : [])].slice(-count);
+  if (follow !== null) yield* added(file, path, rest, follow);
 }
 
 /** Yields the lines that are added to the file. `readFile` on a handle continues where the last read ended. */

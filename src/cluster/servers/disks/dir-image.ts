@@ -41,10 +41,6 @@ export async function writeDirImage(node: ImageTarget, to: string, image: DirIma
 }
 
 async function syncPath(path: string): Promise<void> {
-  const file = await open(path);
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  await file.sync();
 }

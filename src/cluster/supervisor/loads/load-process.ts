@@ -3,11 +3,12 @@
  * IPC, and reports its first acknowledged write. So the command that starts it returns only when the load really writes.
  */
 import { spawn } from 'node:child_process';
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorFromWire, ReplabError } from '../../control/errors/errors.ts';
 import type { FromLoad, ToLoad } from '../../control/load-message.ts';
 import type { LoadPlan } from '../../control/load-plan.ts';
+import { openFile } from '../../os/open-file.ts';
 import { identifyChild, markVariable, type ProcessIdentity } from '../../os/process-identity.ts';
 import { paths } from '../../state/state-dir.ts';
 import { entryFile } from '../../os/entries.ts';
@@ -40,61 +41,51 @@ const graceMs = 10_000;
 /** Starts the process of a load. It ends with the supervisor, even if the supervisor is killed. */
 export function startLoadProcess({ dir, cluster, mark, plan, withinMs }: LoadProcessOptions): LoadProcess {
   const logFile = paths.loadLog(dir);
-  const log = openSync(logFile, 'a', 0o600);
-  try {
-    const logStart = fstatSync(log).size;
-    const [command, ...args] = [
-      ...(parentDeathCommand() ?? []),
-      process.execPath,
-      entryFile('load'),
-    ] as const;
-    const child = spawn(command, args, {
-      cwd: '/',
-      stdio: ['ignore', log, log, 'ipc'],
-      env: { ...process.env, [markVariable]: mark },
-    });
-    child.on('error', () => {});
-    const identity = identifyChild(child);
-    const facts = { cluster, workload: plan.workload, log: logFile };
-    if (identity === null) {
-      child.kill('SIGKILL');
-      throw new ReplabError('load-failed', { ...facts, detail: `${command} could not be started` });
-    }
-
-    const acknowledged = Promise.withResolvers<{ readonly id: string; readonly event: number }>();
-    acknowledged.promise.catch(() => {});
-    const exited = Promise.withResolvers<void>();
-    child.on('message', (message) => {
-      const report = message as FromLoad;
-      if (report.type === 'acknowledged') acknowledged.resolve(report);
-      else acknowledged.reject(errorFromWire(report.code, report.facts));
-    });
-    child.once('exit', () => {
-      const detail = lastWords(logFile, logStart);
-      acknowledged.reject(
-        new ReplabError('load-failed', { ...facts, ...(detail === null ? {} : { detail }) }),
-      );
-      exited.resolve();
-    });
-
-    const kill = (): void => void child.kill('SIGKILL');
-    const send = (message: ToLoad): void => void (child.connected && child.send(message, () => {}));
-    send({ type: 'start', root: dirname(dir), cluster, plan });
-
-    // Without an acknowledged write, the process is first asked to give up, and later killed.
-    const giveUpTimer = setTimeout(() => send({ type: 'give-up', withinMs }), withinMs * shareOfTime);
-    const killTimer = setTimeout(kill, withinMs + graceMs);
-    // After a failure the kill is still due, until the process has exited.
-    void acknowledged.promise.then(
-      () => clearTimeout(killTimer),
-      () => {},
-    );
-    void exited.promise.then(() => clearTimeout(killTimer));
-    void Promise.race([acknowledged.promise.catch(() => {}), exited.promise]).then(() =>
-      clearTimeout(giveUpTimer),
-    );
-    return { identity, acknowledged: acknowledged.promise, exited: exited.promise, kill };
-  } finally {
-    closeSync(log);
+  using log = openFile(logFile, 'a', 0o600);
+  const logStart = fstatSync(log.fd).size;
+  const [command, ...args] = [...(parentDeathCommand() ?? []), process.execPath, entryFile('load')] as const;
+  const child = spawn(command, args, {
+    cwd: '/',
+    stdio: ['ignore', log.fd, log.fd, 'ipc'],
+    env: { ...process.env, [markVariable]: mark },
+  });
+  child.on('error', () => {});
+  const identity = identifyChild(child);
+  const facts = { cluster, workload: plan.workload, log: logFile };
+  if (identity === null) {
+    child.kill('SIGKILL');
+    throw new ReplabError('load-failed', { ...facts, detail: `${command} could not be started` });
   }
+
+  const acknowledged = Promise.withResolvers<{ readonly id: string; readonly event: number }>();
+  acknowledged.promise.catch(() => {});
+  const exited = Promise.withResolvers<void>();
+  child.on('message', (message) => {
+    const report = message as FromLoad;
+    if (report.type === 'acknowledged') acknowledged.resolve(report);
+    else acknowledged.reject(errorFromWire(report.code, report.facts));
+  });
+  child.once('exit', () => {
+    const detail = lastWords(logFile, logStart);
+    acknowledged.reject(new ReplabError('load-failed', { ...facts, ...(detail === null ? {} : { detail }) }));
+    exited.resolve();
+  });
+
+  const kill = (): void => void child.kill('SIGKILL');
+  const send = (message: ToLoad): void => void (child.connected && child.send(message, () => {}));
+  send({ type: 'start', root: dirname(dir), cluster, plan });
+
+  // Without an acknowledged write, the process is first asked to give up, and later killed.
+  const giveUpTimer = setTimeout(() => send({ type: 'give-up', withinMs }), withinMs * shareOfTime);
+  const killTimer = setTimeout(kill, withinMs + graceMs);
+  // After a failure the kill is still due, until the process has exited.
+  void acknowledged.promise.then(
+    () => clearTimeout(killTimer),
+    () => {},
+  );
+  void exited.promise.then(() => clearTimeout(killTimer));
+  void Promise.race([acknowledged.promise.catch(() => {}), exited.promise]).then(() =>
+    clearTimeout(giveUpTimer),
+  );
+  return { identity, acknowledged: acknowledged.promise, exited: exited.promise, kill };
 }

@@ -10,7 +10,6 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
@@ -19,6 +18,7 @@ import { readRecord, type ReadRecord } from '../../state/cluster-record.ts';
 import { errorFromWire, ReplabError } from '../../control/errors/errors.ts';
 import { keepCluster, removeCluster } from '../../state/leftovers.ts';
 import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../../state/state-dir.ts';
+import { openFile } from '../../os/open-file.ts';
 import { entryFile } from '../../os/entries.ts';
 import { lastWords } from '../../servers/process/log-tail.ts';
 import { releaseMessage, type FromSupervisor, type ToSupervisor } from './launch-message.ts';
@@ -143,18 +143,14 @@ function spawnSupervisor(dir: string): ChildProcess {
   const logFile = paths.supervisorLog(dir);
   refuseForeignDirectory(dir);
   makePrivateDir(dirname(logFile));
-  const log = openSync(logFile, 'a', 0o600);
-  try {
-    // Not execa, which is made for commands with a result. The daemon outlives this process.
-    return spawn(process.execPath, [entryFile('supervisor'), dir], {
-      cwd: '/',
-      env: buildSupervisorEnv(process.env),
-      detached: true,
-      stdio: ['ignore', log, log, 'ipc'],
-    });
-  } finally {
-    closeSync(log);
-  }
+  using log = openFile(logFile, 'a', 0o600);
+  // Not execa, which is made for commands with a result. The daemon outlives this process.
+  return spawn(process.execPath, [entryFile('supervisor'), dir], {
+    cwd: '/',
+    env: buildSupervisorEnv(process.env),
+    detached: true,
+    stdio: ['ignore', log.fd, log.fd, 'ipc'],
+  });
 }
 
 type Listening = FromSupervisor & { readonly type: 'listening' };

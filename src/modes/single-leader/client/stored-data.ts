@@ -9,14 +9,10 @@ export const readLeaderData: ReadStoredData = async (snapshot) => {
   const keys = new Map<string, readonly string[]>();
   let tables: ComparedTables | null = null;
   for (const shard of snapshot.health.shards.keys()) {
-    const reader = openNodeReader(requireWriter(snapshot, shard), { cluster: snapshot.cluster, shard });
-    try {
-      for (const [key, value] of (await readContents(reader)).pairs) keys.set(key, [value]);
-      // Only the first shard has tables.
-      if (shard === 0) tables = await readTables(reader);
-    } finally {
-      reader.close();
-    }
+    using reader = openNodeReader(requireWriter(snapshot, shard), { cluster: snapshot.cluster, shard });
+    for (const [key, value] of (await readContents(reader)).pairs) keys.set(key, [value]);
+    // Only the first shard has tables.
+    if (shard === 0) tables = await readTables(reader);
   }
   if (tables === null) return 'the tables change faster than replab reads them';
   const isWhole = (snapshot.options['publish'] ?? 'all') === 'all';

@@ -106,8 +106,8 @@ export async function askDiscarded(
 ): Promise<readonly DiscardedEntry[]> {
   if (view.received === null)
     throw new ReplabError('node-down', { cluster, node: view.id, state: view.state });
-  const reader = openNodeReader(view, { cluster, shard });
-  return await reader.discarded().finally(() => reader.close());
+  using reader = openNodeReader(view, { cluster, shard });
+  return await reader.discarded();
 }
 
 function hasTimedOut({ lost }: SingleLeaderSnapshot, shard: number, at: Position): boolean {

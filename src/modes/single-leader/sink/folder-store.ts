@@ -48,14 +48,10 @@ export function openFolderStore(
 
   const locked = async <T>(work: () => T): Promise<T> => {
     const tryWork = (): { readonly result: T } | null => {
-      const lock = lockFile(join(dir, lockName));
+      using lock = lockFile(join(dir, lockName));
       if (lock === null) return null;
-      try {
-        finishJournal();
-        return { result: work() };
-      } finally {
-        lock.release();
-      }
+      finishJournal();
+      return { result: work() };
     };
     try {
       const done = await pollUntil(tryWork, { pauseMs: 5, withinMs });

@@ -49,9 +49,8 @@ function mayBeOlder(file: string): boolean {
  * an end of the iteration, the file is whole, in the old schema or in the new one.
  */
 export function* migrateFile(file: string): Generator<void> {
-  let sql: DatabaseSync | undefined;
   try {
-    sql = new DatabaseSync(file, { timeout: 5000 });
+    using sql = new DatabaseSync(file, { timeout: 5000 });
     sql.exec('pragma synchronous = full; begin immediate');
     for (const step of migrationSteps) {
       if (readHeaderField(sql, 'user_version') !== step.from) continue;
@@ -61,8 +60,6 @@ export function* migrateFile(file: string): Generator<void> {
     sql.exec('commit');
   } catch (error) {
     throw isOfWrongContent(error) ? corruptStore(file, error.message) : toStoreError(error, file);
-  } finally {
-    sql?.close();
   }
 }
 
