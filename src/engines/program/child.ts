@@ -3,7 +3,7 @@
  * that the cluster's record has the pid before the program runs. `run` sends that script: `cd DIR && … exec /bin/sh -c COMMAND`.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { closeSync, constants, mkdtempDisposableSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
@@ -68,15 +68,11 @@ interface PipeEnds {
 
 /** Node.js would give the program sockets. On Linux, a program could then not open `/dev/stdin` or `/dev/stderr`. */
 function openPipes(parent: string): Record<'stdin' | 'stdout' | 'stderr', PipeEnds> {
-  const dir = mkdtempSync(join(parent, 'pipes-'));
+  using dir = mkdtempDisposableSync(join(parent, 'pipes-'));
   const open = (name: string): PipeEnds => ({
-    read: openSync(join(dir, name), constants.O_RDONLY | constants.O_NONBLOCK),
-    write: openSync(join(dir, name), constants.O_WRONLY),
+    read: openSync(join(dir.path, name), constants.O_RDONLY | constants.O_NONBLOCK),
+    write: openSync(join(dir.path, name), constants.O_WRONLY),
   });
-  try {
-    execFileSync('mkfifo', ['in', 'out', 'err'], { cwd: dir });
-    return { stdin: open('in'), stdout: open('out'), stderr: open('err') };
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  execFileSync('mkfifo', ['in', 'out', 'err'], { cwd: dir.path });
+  return { stdin: open('in'), stdout: open('out'), stderr: open('err') };
 }

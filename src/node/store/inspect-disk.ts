@@ -56,6 +56,7 @@ export function inspectRows(dir: string, shard: number, publication: Publication
 
 /** Reads a copy of node.db, because a paused node has locked the file, and a node that starts needs the lock. */
 export function inspectDiscarded(dir: string, shard: number): readonly DiscardedEntry[] {
+  // Not `mkdtempDisposableSync`, which fails if the current folder has been deleted.
   const copy = mkdtempSync(join(dirname(dir), 'inspect-'));
   try {
     for (const name of [nodeFileName, `${nodeFileName}-wal`])

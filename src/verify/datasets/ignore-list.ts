@@ -13,7 +13,7 @@ export class IgnoreList {
   constructor(names: readonly string[], only?: DataChoice) {
     this.#only = only;
     this.#patterns = names.map((given) => {
-      const source = given.replaceAll(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll(/\*+/g, '.*');
+      const source = given.split(/\*+/).map(RegExp.escape).join('.*');
       return { given, form: new RegExp(`^${source}$`, 's') };
     });
   }

@@ -110,6 +110,7 @@ async function findRefused(
 ): Promise<{ readonly name: string; readonly words: string } | null> {
   if (table.planTrial === undefined) return null;
   const execa = await loadExeca();
+  // Not `mkdtempDisposable`, which fails if the current folder has been deleted.
   const dir = await mkdtemp(join(tmpdir(), 'replab-config-'));
   try {
     let refused = null;

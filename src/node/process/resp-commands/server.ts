@@ -65,8 +65,8 @@ const configuration: readonly (readonly [string, string])[] = [
 
 /** `*` and `?` match as in CONFIG GET of Redis. */
 function parseGlob(pattern: string): RegExp {
-  const source = pattern.replaceAll(/[\\^$.|+()[\]{}]/g, String.raw`\$&`);
-  return new RegExp(`^${source.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'i');
+  const source = RegExp.escape(pattern).replaceAll('\\*', '.*').replaceAll('\\?', '.');
+  return new RegExp(`^${source}$`, 'i');
 }
 
 type Commands = CommandContext['commands'];
