@@ -53,10 +53,10 @@ export class OperationIndex {
       const { at: position, f, outcome, final: isFinalRead } = entry.operation;
       if (isFinalRead) continue;
       const mayHaveWritten = f !== 'read' && outcome !== 'fail';
-      if (position !== undefined) this.#byPosition.getOrInsert(position, []).push(entry);
-      else if (mayHaveWritten)
-        this.#byContents.getOrInsert(JSON.stringify([entry.key, entry.value]), []).push(entry);
-      this.#byKey.getOrInsertComputed(entry.key, () => ({ all: [], next: 0, open: [] })).all.push(entry);
+      if (position !== undefined) addTo(this.#byPosition, position, entry);
+      else if (mayHaveWritten) addTo(this.#byContents, JSON.stringify([entry.key, entry.value]), entry);
+      if (!this.#byKey.has(entry.key)) this.#byKey.set(entry.key, { all: [], next: 0, open: [] });
+      this.#byKey.get(entry.key)!.all.push(entry);
     }
   }
 
@@ -120,4 +120,10 @@ function indexOperation(operation: Operation, history: number, beganMs: number):
     forwardedTo: [],
     isServed: false,
   };
+}
+
+function addTo(lists: Map<string, Indexed[]>, name: string, entry: Indexed): void {
+  const list = lists.get(name);
+  if (list === undefined) lists.set(name, [entry]);
+  else list.push(entry);
 }

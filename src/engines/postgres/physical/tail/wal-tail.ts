@@ -217,10 +217,9 @@ class RowCollector {
   }
 
   #catalogOf(database: number): ForkCatalog {
-    return this.#catalogs.getOrInsertComputed(
-      database,
-      () => new ForkCatalog(this.#databases, database, this.#main),
-    );
+    if (!this.#catalogs.has(database))
+      this.#catalogs.set(database, new ForkCatalog(this.#databases, database, this.#main));
+    return this.#catalogs.get(database)!;
   }
 }
 
