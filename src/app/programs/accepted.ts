@@ -132,9 +132,11 @@ function mayHide(hidden: string, word: string): boolean {
 const identities = new WeakMap<AcceptedResult, string>();
 
 function identify(entry: AcceptedResult): string {
-  if (!identities.has(entry))
-    identities.set(entry, [normalize(entry.statement), entry.trap, entry.result].join('\n'));
-  return identities.get(entry)!;
+  return identities.getOrInsertComputed(entry, buildIdentity);
+}
+
+function buildIdentity({ statement, trap, result }: AcceptedResult): string {
+  return [normalize(statement), trap, result].join('\n');
 }
 
 function normalize(statement: string): string {

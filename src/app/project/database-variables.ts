@@ -131,11 +131,10 @@ function findAddresses(
     if (form === null) continue;
 
     const { prefix } = splitName(name);
-    const connection: Connection = connections.get(prefix) ?? {
+    const connection = connections.getOrInsertComputed(prefix, () => ({
       entries: new Map(),
       isClear: isPlainlyNamedAfter(prefix, engine),
-    };
-    connections.set(prefix, connection);
+    }));
     // In Compose, the host is the name of the service, which is usually that of the engine.
     const { words, defaultPort } = engine.variables;
     connection.isClear ||=
@@ -223,7 +222,6 @@ function addLogins(
     // Redis has numbered databases, and each number works on the cluster too.
     if (reading === undefined || (reading.part === 'database' && !hasSql(engine))) continue;
     const { entries } = needingLogin.get(reading.prefix)!;
-    if (!entries.has(name))
-      entries.set(name, { name, part: reading.part, source, hasAddress: false, isReplica: false });
+    entries.getOrInsert(name, { name, part: reading.part, source, hasAddress: false, isReplica: false });
   }
 }

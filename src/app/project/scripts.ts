@@ -73,8 +73,7 @@ export function listSteps(command: string, directory: string): readonly Step[] {
   for (const step of steps) {
     const calls = listRunnerCalls(step);
     for (const { args, directory: home, selectsWorkspace } of calls) {
-      const manifest = manifests.get(home) ?? readManifest(home);
-      manifests.set(home, manifest);
+      const manifest = manifests.getOrInsertComputed(home, readManifest);
 
       const names = listScriptNames(args, manifest);
       // In `pnpm prisma migrate`, the word migrate is an argument, even if a script has that name.

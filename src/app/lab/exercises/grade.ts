@@ -101,9 +101,7 @@ class Grader {
   #open(name: string): Promise<Lab> {
     const { dir } = this.#options;
     const folder = dir !== null && labNames(dir).includes(name) ? dir : ownLabs();
-    const lab = this.#labs.get(name) ?? this.#options.open(folder, name);
-    this.#labs.set(name, lab);
-    return lab;
+    return this.#labs.getOrInsertComputed(name, () => this.#options.open(folder, name));
   }
 
   async #gradeQuestions(lab: Lab, { questions, seed }: AnswerFile): Promise<GradedAnswer[]> {

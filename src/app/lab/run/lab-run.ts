@@ -331,8 +331,10 @@ export class LabRun {
     const observation = await this.#ask(name, (cluster) => {
       // A lab can take a cluster down, and start another one with the same name.
       const trafficKey = `${name} ${cluster.incarnation()}`;
-      const traffic = this.#traffic.get(trafficKey) ?? new TrafficReader(cluster.dir, 'steps');
-      this.#traffic.set(trafficKey, traffic);
+      const traffic = this.#traffic.getOrInsertComputed(
+        trafficKey,
+        () => new TrafficReader(cluster.dir, 'steps'),
+      );
       return observeCluster(cluster, { keys: findShownKeys(this.lab, line), traffic });
     });
     this.#transcript.observations.set(line, observation);

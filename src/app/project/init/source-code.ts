@@ -49,8 +49,7 @@ export class SourceCode {
     for (const path of this.#paths) {
       const text = tryOr(() => readUserFile(path, inputLimits.project), '');
       if (!toolConfig.test(path) && migrationCall.test(text)) index.migrator ??= path;
-      for (const name of listReadNames(dropComments(text)))
-        if (!index.readers.has(name)) index.readers.set(name, path);
+      for (const name of listReadNames(dropComments(text))) index.readers.getOrInsert(name, path);
     }
     this.#index = index;
     return index;
