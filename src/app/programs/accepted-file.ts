@@ -3,7 +3,6 @@ import { Document, isMap, isScalar, isSeq, Scalar, YAMLSeq, type YAMLMap } from 
 import type { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { decodeUserText, tooLarge } from '../../cluster/user-files/read.ts';
 import { replaceUserFile } from '../../cluster/user-files/replace.ts';
-import { withTightHeap } from '../../cluster/user-files/tight-heap.ts';
 import { mistakeInYaml, parseUserYaml, readUserYaml, type UserYaml } from '../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 
@@ -137,9 +136,7 @@ export class AcceptedFile {
     document.setSchema('1.2', { schema: 'core' });
     document.set('version', version);
     document.set(this.#section, list);
-    const text = withTightHeap(document.range?.[2] ?? 0, () =>
-      document.toString({ lineWidth: 0, flowCollectionPadding: false }),
-    );
+    const text = document.toString({ lineWidth: 0, flowCollectionPadding: false });
     this.#readBack(Buffer.from(text));
     replaceUserFile(this.#command, this.#path, text);
   }

@@ -31,7 +31,6 @@ import { messageOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { InitHost } from './host.ts';
 import { nameInput, readInput } from '../user-files/input.ts';
-import { checkSmallHeap, withSmallHeap } from '../user-files/small-heap.ts';
 
 /** A file that has passed the check. */
 export interface DumpFile extends NamedText {
@@ -136,12 +135,7 @@ async function checkDump(
   file: NamedText,
   setting: DumpSetting,
 ): Promise<DumpFile> {
-  // The check runs for long without timers, so each read of the file also enforces the limit on the heap.
-  const read: DumpText['read'] = (from, to) => {
-    checkSmallHeap();
-    return file.text.read(from, to);
-  };
-  const checking = reader.check({ length: file.text.length, read }, setting);
+  const checking = reader.check(file.text, setting);
 
   // The reader yields each statement. After each megabyte the loop pauses, so that an interruption can end it.
   let statementCount = 0;
@@ -149,19 +143,17 @@ async function checkDump(
   let lastAt = 0;
   let pausedAt = 0;
   let programAt: number | undefined;
-  const dump = await withSmallHeap(async () => {
-    let step = checking.next();
-    for (; step.done !== true; step = checking.next()) {
-      lastAt = step.value.at;
-      firstAt = Math.min(firstAt, lastAt);
-      statementCount += 1;
-      if (step.value.startsProgram === true) programAt ??= lastAt;
-      if (lastAt - pausedAt < bytesBetweenPauses) continue;
-      pausedAt = lastAt;
-      await setImmediate(undefined, { signal: host.signal });
-    }
-    return step.value;
-  });
+  let step = checking.next();
+  for (; step.done !== true; step = checking.next()) {
+    lastAt = step.value.at;
+    firstAt = Math.min(firstAt, lastAt);
+    statementCount += 1;
+    if (step.value.startsProgram === true) programAt ??= lastAt;
+    if (lastAt - pausedAt < bytesBetweenPauses) continue;
+    pausedAt = lastAt;
+    await setImmediate(undefined, { signal: host.signal });
+  }
+  const dump = step.value;
 
   const warnings: string[] = [];
   const warn = (at: number, message: string): void =>
@@ -236,7 +228,7 @@ export async function loadDumpFiles(
   endClientFact(cluster.dir, 'writes-are-recorded');
   try {
     const reader = await dumps!.loadReader();
-    await withSmallHeap(() => reader.load(listDumps(), target));
+    await reader.load(listDumps(), target);
   } catch (error) {
     host.signal.throwIfAborted();
     if (error instanceof ReplabError && sentUpTo === -1) throw error;

@@ -6,7 +6,6 @@
 import { Composer, isMap, isScalar, Lexer, LineCounter, Parser, visit, YAMLParseError, YAMLSeq } from 'yaml';
 import type { CollectionTag, CST, Document, ErrorCode, Node } from 'yaml';
 import { describeDepth, maxYamlTokens, type NestingLimit } from '../../lib/input-limits.ts';
-import { withTightHeap } from './tight-heap.ts';
 
 export interface ParsedYaml {
   readonly document: Document;
@@ -44,9 +43,7 @@ export function parseYaml(source: string, rules: YamlRules): ParsedYaml {
   lines.addNewLine(0);
   const lineAt = (offset: number): number => firstLine + lines.linePos(offset).line - 1;
   try {
-    const document = withTightHeap(source.length, () =>
-      compose(readTokens(lexer.lex(source), limit, lines), rules, source.length),
-    );
+    const document = compose(readTokens(lexer.lex(source), limit, lines), rules, source.length);
     return { document, lineOf: (node) => lineAt((node as Node | null)?.range?.[0] ?? 0) };
   } catch (error) {
     // Go's rules notice an unclosed quote or bracket many lines later. The strict ones throw at its own line.

@@ -23,7 +23,6 @@ import {
   type DumpFile,
 } from '../../../cluster/init/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
-import { withSmallHeap } from '../../../cluster/user-files/small-heap.ts';
 import { formatSqlWarnings } from '../../text/sql-text.ts';
 import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/client/await-answers.ts';
 
@@ -54,9 +53,7 @@ export async function runSqlFile(
     const given = await spoolInput(context, spool, path);
     const sql = decodeRequest(given.text);
     const asked = sql === null ? null : input.parse(sql);
-    return await withSmallHeap(() =>
-      input.asUser((user) => runStored(context, user, { spool, given, asked }, input)),
-    );
+    return await input.asUser((user) => runStored(context, user, { spool, given, asked }, input));
   } finally {
     spool.close();
   }

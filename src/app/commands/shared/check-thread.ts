@@ -4,7 +4,6 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import type { CheckReport, CheckRequest } from '../../../verify/checkers/check-report.ts';
 import type { FromChecker, ToChecker } from './check-worker.ts';
 import type { Context } from '../command.ts';
-import { limitHeapGrowth } from '../../../cluster/user-files/heap-growth.ts';
 
 /**
  * Checks a history in a thread, so that progress and Ctrl-C work meanwhile. The thread takes the bytes away from the
@@ -18,7 +17,6 @@ export async function checkInThread(
   // One allocation far past the limit would end the whole process, and not only the thread.
   if (request.bytes.length * minBytesPerLetter > heapBytes()) throw outOfMemory(request);
   const url = new URL(import.meta.url.endsWith('.ts') ? './check-worker.ts' : './check.js', import.meta.url);
-  const isLarge = request.bytes.length > largeBytes;
   // Small buffers share their memory with others.
   const bytes =
     request.bytes.length === request.bytes.buffer.byteLength ? request.bytes : new Uint8Array(request.bytes);
@@ -29,8 +27,6 @@ export async function checkInThread(
     execArgv: [],
     resourceLimits: { maxYoungGenerationSizeMb: 24 },
   });
-  // No option of a thread limits this growth.
-  const releaseHeap = isLarge ? limitHeapGrowth('old') : null;
   const { promise, resolve, reject } = Promise.withResolvers<Extract<FromChecker, { type: 'done' }>>();
   worker.on('message', (message: FromChecker) => {
     if (message.type === 'progress') context.progress(message.line);
@@ -52,12 +48,9 @@ export async function checkInThread(
     return await promise;
   } finally {
     context.signal.removeEventListener('abort', abort);
-    releaseHeap?.();
     await worker.terminate();
   }
 }
-
-const largeBytes = 8 * 2 ** 20;
 
 /** The text, and the values that are read from it. */
 const minBytesPerLetter = 3;

@@ -1,7 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { diffShards } from '../../../cluster/client/diff-cluster.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { withSmallHeap } from '../../../cluster/user-files/small-heap.ts';
 import { defineCommand } from '../command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from '../../text/diff-text.ts';
 import { integerOr } from '../params.ts';
@@ -27,7 +26,7 @@ export const diffCommand = defineCommand({
     return withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const patience = { withinMs: endMs - performance.now(), signal: context.signal };
-      const diffs = await withSmallHeap(() => diffShards(cluster, snapshot, patience, limit));
+      const diffs = await diffShards(cluster, snapshot, patience, limit);
       const halts = snapshot.nodes.flatMap(
         ({ id }) => cluster.kind.access.adviseOnHalt?.(id, snapshot) ?? [],
       );

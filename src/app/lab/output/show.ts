@@ -1,6 +1,5 @@
 import type { DocumentResult } from '../../commands/command.ts';
 import { isOwnLab } from '../../commands/shared/lab-names.ts';
-import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { fold } from '../../../lib/fold.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
 import type { LabAid } from '../aid.ts';
@@ -20,14 +19,13 @@ export function describeLab(
   const { name, file, front, engine } = lab;
   const sections = listHandoutSections(lab);
   const source = removeSolutions(lab);
-  const drawPage = (): string => readable(pageOf({ ...lab, sections }, width));
   const challenge = isOwnLab(file) ? nameChallenge(name, called) : [];
   return {
     kind: 'document',
     json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {
       readonly schema: string;
     },
-    text: () => [withTightHeap(source.length, drawPage), ...challenge].join('\n\n'),
+    text: () => [readable(pageOf({ ...lab, sections }, width)), ...challenge].join('\n\n'),
     next: [advise('lab', null, [listGradedTasks(lab).length === 0 ? 'run' : 'solve', wordFor(lab)])],
   };
 }

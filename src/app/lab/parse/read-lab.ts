@@ -10,7 +10,6 @@
  * heading begins a section: prose, a question, its explanation or a task. Front matter is optional.
  */
 import type { Token, Tokens } from 'marked';
-import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { findEngineOf } from '../../../engines/engine-names.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { checkWhole } from './check-whole.ts';
@@ -54,10 +53,6 @@ const judgedAnswer = /^(.*\S)\s*<!--(.+?)-->\s*$/s;
  * Throws one `bad-lab` for all mistakes: the file, the lines, what was expected.
  */
 export function readLab(name: string, file: string, text: string, engine: string | null = null): Lab {
-  return withTightHeap(text.length, () => parseLab(name, file, text, engine));
-}
-
-function parseLab(name: string, file: string, text: string, engine: string | null): Lab {
   // Some editors begin a file with a byte order mark.
   const source = text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
   const mistakes = new MistakeList(file);
