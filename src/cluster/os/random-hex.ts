@@ -1,18 +1,13 @@
-import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
-import { tryOr } from '../../lib/try-or.ts';
 
-/** Random bytes from the kernel. To load node:crypto for them would take a tenth of the time of a short command. */
-export function randomHex(bytes: number): string {
-  return (tryOr(() => readDevice(bytes), null) ?? randomBytes(bytes)).toString('hex');
-}
-
-function readDevice(length: number): Buffer | null {
+/** Up to 256 random bytes from the kernel. Loading node:crypto for them would add 4 ms to each short command. */
+export function randomHex(length: number): string {
   const bytes = Buffer.alloc(length);
   const device = openSync('/dev/urandom', 'r');
   try {
-    return readSync(device, bytes) === length ? bytes : null;
+    readSync(device, bytes);
   } finally {
     closeSync(device);
   }
+  return bytes.toString('hex');
 }

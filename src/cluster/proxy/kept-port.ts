@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { tryOr } from '../../lib/try-or.ts';
 import { listenAt } from '../../node/process/local-port.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 
@@ -67,12 +68,16 @@ export class KeptPort {
     if (this.#port === null) return;
     if (this.#refuses) return this.#stopListening();
     if (this.#server !== null) return;
-    const server = this.#listen(this.#port).on('connection', this.#accept);
-    server.on('error', (error: NodeJS.ErrnoException) => {
+    const retry = (): void => void setTimeout(() => this.#update(), retryMs).unref();
+    const port = this.#port;
+    // Another process may have the port for now. Either `bind` reports that at once, or `listen` in an event.
+    const server = tryOr(() => this.#listen(port), null);
+    if (server === null) return retry();
+    server.on('connection', this.#accept).on('error', (error: NodeJS.ErrnoException) => {
       // A failure to accept ends the proxy, and the host reports that.
       if (error.syscall !== 'listen') throw error;
       if (this.#server === server) this.#server = null;
-      setTimeout(() => this.#update(), retryMs).unref();
+      retry();
     });
   }
 

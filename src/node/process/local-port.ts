@@ -1,18 +1,9 @@
-import * as net from 'node:net';
-
-const host = '127.0.0.1';
+import { BoundSocket, type Server } from 'node:net';
 
 /**
- * Makes `server` listen on 127.0.0.1, with port 0 at any port. The result comes as the event `listening` or `error`.
- *
- * Given a host, `listen` loads node:dns and compiles a large pattern for IPv6, which takes a fifth as long as the start
- * of Node.js. A bound socket avoids both, but the first releases of Node.js 26 lack it.
+ * Makes `server` listen on 127.0.0.1, with port 0 at any port. A port in use throws from `bind`, or comes as the event `error`
+ * from `listen`. A bound socket is faster than `listen` with a host, which loads node:dns.
  */
-export function listenAt(server: net.Server, port: number): net.Server {
-  try {
-    return server.listen(new net.BoundSocket({ host, port }));
-  } catch {
-    // This also reports a port in use as an event.
-    return server.listen({ host, port });
-  }
+export function listenAt(server: Server, port: number): Server {
+  return server.listen(new BoundSocket({ host: '127.0.0.1', port }));
 }
