@@ -42,7 +42,7 @@ export const inputLimits = {
   recording: { what: 'A recording file', bytes: 511 * mib, depth: 200 },
 } as const satisfies Record<string, InputLimit | NestingLimit>;
 
-/** The memory of the YAML parser grows with the tokens of a text. This many stay below 300 MB. */
+/** The time and memory of the YAML parser grow with the tokens of a text. This many take seconds. */
 export const maxYamlTokens = 450_000;
 
 /** The longest time for reading the Markdown of a lab, and for one call of a sink rule. */

@@ -66,7 +66,7 @@ export class AcceptedFile {
       yaml ??
       (existsSync(path)
         ? readUserYaml(command, path, inputLimits.accepted)
-        : { document: new Document(''), lineOf: () => 1, textOf: String });
+        : { document: new Document(''), laterDocuments: [], lineOf: () => 1, textOf: String });
     const { document } = this.#yaml;
     if (isBlank(document.contents)) {
       document.contents = document.createNode({});

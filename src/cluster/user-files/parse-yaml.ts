@@ -1,25 +1,35 @@
 /**
- * The only caller of the package `yaml`. With its defaults, a hostile or huge file can take quadratic time or all memory. So
- * this file drives the package's three stages itself (lexer, parser, composer), limits tokens and depth, and replaces the
- * quadratic checks. The dialect `go` is for Compose files, which Docker reads with Go's more tolerant YAML library.
+ * Parses all YAML that users write, with the package `yaml`, and reports the first mistake with its line: `a: 1\na: 2` gives
+ * line 2, "Map keys must be unique". The options and limits here keep the time linear in the size of a hostile text.
  */
-import { Composer, isMap, isScalar, Lexer, LineCounter, Parser, visit, YAMLParseError, YAMLSeq } from 'yaml';
-import type { CollectionTag, CST, Document, ErrorCode, Node } from 'yaml';
+import {
+  CST,
+  isCollection,
+  isMap,
+  isPair,
+  isScalar,
+  Lexer,
+  LineCounter,
+  parseAllDocuments,
+  parseDocument,
+  visit,
+  YAMLParseError,
+} from 'yaml';
+import type { Document, ErrorCode, Node } from 'yaml';
+import { lineAt } from '../../lib/decode-file.ts';
 import { describeDepth, maxYamlTokens, type NestingLimit } from '../../lib/input-limits.ts';
 
 export interface ParsedYaml {
+  /** The first document. It is empty for an empty text. */
   readonly document: Document;
+  /** Empty without `allowsSeveral`. */
+  readonly laterDocuments: readonly Document[];
   readonly lineOf: (node: unknown) => number;
 }
 
-/**
- * `go` also accepts what Go's YAML library does beyond the specification, and a file with several documents. The result
- * is then one document whose contents are the list of all. So an alias finds an anchor of an earlier one, as in Go.
- */
-export type YamlDialect = 'strict' | 'go';
-
 interface YamlRules {
-  readonly dialect?: YamlDialect;
+  /** More documents may follow the first, as in a Compose file. Each of them must be a map. */
+  readonly allowsSeveral?: boolean;
   readonly schema: 'core' | 'failsafe';
   readonly limit: NestingLimit;
   /** The line of the file on which the text begins. */
@@ -28,119 +38,76 @@ interface YamlRules {
   readonly refuse: (line: number, error: YAMLParseError) => Error;
 }
 
-const maxDirectiveLength = 256;
-
-/** The parser's own `!!omap` compares each key with all others. */
-const omapAsList: CollectionTag = { tag: 'tag:yaml.org,2002:omap', collection: 'seq' };
-
-/** Go accepts `"a"#comment` and `"it\'s"`. The parser complains of both, but reads on correctly. */
-const toleratedByGo = /^(?:Comments must be separated|Invalid escape sequence \\'$)/;
+const maxDirectivesLength = 256;
+const secondDocument = 'The file has a second document';
 
 export function parseYaml(source: string, rules: YamlRules): ParsedYaml {
-  const { dialect, limit, firstLine, refuse } = rules;
-  const lexer = dialect === 'go' ? createGoLexer() : new Lexer();
-  const lines = new LineCounter();
-  lines.addNewLine(0);
-  const lineAt = (offset: number): number => firstLine + lines.linePos(offset).line - 1;
+  const { allowsSeveral = false, schema, limit, firstLine, refuse } = rules;
+  const lineCounter = new LineCounter();
+  // With its defaults, the package compares each key of a map or `!!omap` with all others, and quotes the line of each error.
+  const options = { schema, lineCounter, uniqueKeys: false, resolveKnownTags: false, prettyErrors: false };
   try {
-    const document = compose(readTokens(lexer.lex(source), limit, lines), rules, source.length);
-    return { document, lineOf: (node) => lineAt((node as Node | null)?.range?.[0] ?? 0) };
-  } catch (error) {
-    // Go's rules notice an unclosed quote or bracket many lines later. The strict ones throw at its own line.
-    if (dialect === 'go') parseYaml(source, { ...rules, dialect: 'strict' });
-    throw error instanceof YAMLParseError ? refuse(lineAt(error.pos[0]), error) : error;
-  }
-}
+    checkSize(source, limit);
+    const all = allowsSeveral ? parseAllDocuments(source, options) : [];
+    const [document = parseDocument(source, options), ...laterDocuments] = all;
 
-/**
- * Go ignores indentation between quotes or brackets. The lexer has no option for that. So this wraps its two private
- * methods that read such text, and sets the minimum indentation to 0 while they run.
- */
-function createGoLexer(): Lexer {
-  const lexer = new Lexer();
-  for (const name of ['parseQuotedScalar', 'parseFlowCollection'] as const) {
-    const step = lexer[name] as () => Generator<string, unknown>;
-    lexer[name] = function* (): Generator<string, unknown> {
-      const minIndent = lexer['indentNext'] as number;
-      lexer['indentNext'] = 0;
-      const nextStep = yield* step.call(lexer);
-      lexer['indentNext'] = minIndent;
-      return nextStep;
-    };
-  }
-  return lexer;
-}
-
-/** Parses lexemes into a syntax tree, and throws as soon as the text exceeds the limit of tokens or of nesting. */
-function* readTokens(
-  lexemes: Iterable<string>,
-  limit: NestingLimit,
-  lines: LineCounter,
-): Generator<CST.Token> {
-  const parser = new Parser(lines.addNewLine);
-  let tokenCount = 0;
-  let depth = 0;
-  for (const lexeme of lexemes) {
-    const { offset } = parser;
-    for (const token of parser.next(lexeme)) {
-      // Each tag gets its own copy of the prefix that a %TAG directive defines.
-      if (token.type === 'directive' && token.source.length > maxDirectiveLength)
-        fail(offset, 'RESOURCE_EXHAUSTION', `A directive has at most ${maxDirectiveLength} characters`);
-      yield token;
-      if (token.type === 'error') return;
+    checkDocument(document, limit);
+    for (const later of laterDocuments) {
+      if (!isMap(later.contents)) fail(later.range[0], 'MULTIPLE_DOCS', secondDocument);
+      checkDocument(later, limit);
     }
 
-    const openCollections = parser.stack.reduce((sum, token) => sum + Number('items' in token), 0);
-    // The lexer's own markers have no length. A new list or map takes the memory of two tokens.
-    tokenCount += (parser.offset > offset ? weigh(lexeme) : 0) + (openCollections > depth ? 2 : 0);
-    depth = openCollections;
-    if (tokenCount + lines.lineStarts.length > maxYamlTokens)
+    const lineOf = (node: unknown): number =>
+      firstLine - 1 + lineCounter.linePos((node as Node | null)?.range?.[0] ?? 0).line;
+    return { document, laterDocuments, lineOf };
+  } catch (error) {
+    if (error instanceof YAMLParseError) throw refuse(firstLine - 1 + lineAt(source, error.pos[0]), error);
+    // The parser recurses, so thousands of levels overflow the stack.
+    if (error instanceof RangeError)
+      throw refuse(firstLine, new YAMLParseError([0, 1], 'RESOURCE_EXHAUSTION', describeDepth(limit)));
+    throw error;
+  }
+}
+
+/** A limit in bytes is not enough: 4 MiB of `a,a,a` take more than a gigabyte to parse. */
+function checkSize(source: string, limit: NestingLimit): void {
+  let tokenCount = 0;
+  let directivesLength = 0;
+  let offset = 0;
+  for (const token of new Lexer().lex(source)) {
+    // These marks stand for no text.
+    if (token === CST.SCALAR || token === CST.DOCUMENT || token === CST.FLOW_END) continue;
+
+    // Within a value, each line costs as much as a token, and each escape may be an error of its own.
+    tokenCount += token.match(/[\n\\]/g)?.length ?? 1;
+    if (tokenCount > maxYamlTokens)
       fail(offset, 'RESOURCE_EXHAUSTION', `${limit.what} has at most ${maxYamlTokens} YAML tokens`);
-    if (depth > limit.depth) fail(offset, 'RESOURCE_EXHAUSTION', describeDepth(limit));
+
+    // Each tag and each document gets its own copy of what these directives define.
+    if (token.startsWith('%TAG')) directivesLength += token.length;
+    if (directivesLength > maxDirectivesLength)
+      fail(offset, 'RESOURCE_EXHAUSTION', `%TAG directives have at most ${maxDirectivesLength} characters`);
+    offset += token.length;
   }
-  yield* parser.end();
 }
 
-/** The memory that a lexeme costs, in tokens. A line end costs none here, because the caller counts all lines. */
-function weigh(lexeme: string): number {
-  // The parser builds a quoted text from many small pieces.
-  if (/^["']/.test(lexeme)) return Math.ceil(lexeme.length / 10);
-  return lexeme === ',' ? 2 : Number(lexeme !== '\n');
-}
+/** Throws the first syntax error, and refuses deep nesting and repeated keys. */
+function checkDocument(document: Document, limit: NestingLimit): void {
+  const [error] = document.errors;
+  if (error?.code === 'RESOURCE_EXHAUSTION') fail(error.pos[0], error.code, describeDepth(limit));
+  if (error?.code === 'MULTIPLE_DOCS') fail(error.pos[0], error.code, secondDocument);
+  if (error !== undefined) throw error;
 
-function compose(tokens: Iterable<CST.Token>, { schema, dialect }: YamlRules, length: number): Document {
-  const composer = new Composer({ schema, uniqueKeys: false, customTags: [omapAsList] });
-  // The composer would keep each error and warning with its stack, and has no option against that.
-  const record = composer['onError'] as (...details: unknown[]) => void;
-  let errors = 0;
-  composer['onError'] = (at: unknown, code: ErrorCode, message: string, isWarning = false): void => {
-    if (dialect === 'go' && toleratedByGo.test(message)) return;
-    if (isWarning) return;
-    errors += 1;
-    if (errors === 1) record(at, code, message);
-  };
-
-  let first: Document | undefined;
-  const all = new YAMLSeq();
-  for (const document of composer.compose(tokens, true, length)) {
-    const mayFollow = dialect === 'go' && isMap(document.contents);
-    if (first !== undefined && !mayFollow)
-      fail(document.range[0], 'MULTIPLE_DOCS', 'The file has a second document');
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    first ??= document;
-    all.add(document.contents);
-  }
-  if (dialect === 'go') first!.contents = all;
-  requireUniqueKeys(first!);
-  return first!;
-}
-
-/** Replaces the composer's own check, which compares each key with all others. */
-function requireUniqueKeys(document: Document): void {
   visit(document, {
-    Map(_, { items }) {
+    Collection(_, { items, range }, parents) {
+      if (parents.filter(isCollection).length >= limit.depth)
+        fail(range![0], 'RESOURCE_EXHAUSTION', describeDepth(limit));
+
       const seen = new Set<unknown>();
-      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+      for (const key of items
+        .filter(isPair)
+        .map((pair) => pair.key)
+        .filter(isScalar)) {
         if (seen.has(key.value)) fail(key.range![0], 'DUPLICATE_KEY', 'Map keys must be unique');
         seen.add(key.value);
       }

@@ -2,7 +2,7 @@
 import { isAlias, isScalar, type YAMLParseError } from 'yaml';
 import type { InputLimit, NestingLimit } from '../../lib/input-limits.ts';
 import { usageError, type ReplabError } from '../control/errors/errors.ts';
-import { parseYaml, type ParsedYaml, type YamlDialect } from './parse-yaml.ts';
+import { parseYaml, type ParsedYaml } from './parse-yaml.ts';
 import { explainUnreadable, readUserFile } from './read.ts';
 
 export interface UserYaml extends ParsedYaml {
@@ -22,7 +22,7 @@ export function readUserYaml(
   command: string,
   path: string,
   limit: InputLimit & NestingLimit,
-  dialect: YamlDialect = 'strict',
+  { allowsSeveral = false } = {},
 ): UserYaml {
   let source: string;
   try {
@@ -30,7 +30,7 @@ export function readUserYaml(
   } catch (error) {
     throw usageError(command, `${path} cannot be read. ${explainUnreadable(error, path)}`);
   }
-  return parseUserYaml(command, path, source, limit, dialect);
+  return parseUserYaml(command, path, source, limit, { allowsSeveral });
 }
 
 export function parseUserYaml(
@@ -38,13 +38,13 @@ export function parseUserYaml(
   path: string,
   source: string,
   limit: NestingLimit,
-  dialect: YamlDialect = 'strict',
+  { allowsSeveral = false } = {},
 ): UserYaml {
   refusePasted(command, path, source);
-  const { document, lineOf } = parseYaml(source, {
+  const parsed = parseYaml(source, {
     // With this schema each value stays a text: `1.10` and `007` reach the server as the user wrote them.
     schema: 'failsafe',
-    dialect,
+    allowsSeveral,
     limit,
     firstLine: 1,
     refuse: (line, error) => mistakeInYaml(command, path, line, describeMistake(error)),
@@ -55,11 +55,11 @@ export function parseUserYaml(
     throw mistakeInYaml(
       command,
       path,
-      lineOf(node),
+      parsed.lineOf(node),
       isAlias(node) ? 'replab reads no aliases. Write the value itself.' : 'Expected a text here.',
     );
   };
-  return { document, lineOf, textOf };
+  return { ...parsed, textOf };
 }
 
 function describeMistake({ code, message }: YAMLParseError): string {

@@ -17,14 +17,19 @@ const parse = (text: string): ParsedYaml =>
 test.for([
   ['a repeated key', 'a:\n  - {b: 1,\n     "b": 2}', '4: Map keys must be unique'],
   ['a second document', 'a: 1\n---\nb: 1', '3: The file has a second document'],
-  ['the first of many errors', ']'.repeat(2 * maxYamlTokens), '2: Unexpected'],
+  ['the first of many errors', ']\n'.repeat(1000), '2: Unexpected'],
+  ['too many tokens', ']'.repeat(maxYamlTokens + 1), `${maxYamlTokens} YAML tokens`],
+  ['too many escapes', `"${'\\q'.repeat(maxYamlTokens + 1)}"`, `${maxYamlTokens} YAML tokens`],
+  ['long directives', `${'%TAG !a! b\n'.repeat(30)}---\n`, '27: %TAG directives have at most'],
+  ['one level too many', `a:\n ${'['.repeat(32)}${']'.repeat(32)}`, '3: A lab has at most 32 levels'],
+  ['levels that overflow the stack', `${'- '.repeat(20_000)}a\nb: 1`, '2: A lab has at most 32 levels'],
   ['too many lines in a value', `a: |\n b${'\n'.repeat(maxYamlTokens)} c`, `${maxYamlTokens} YAML tokens`],
 ] as const)('refuses %s', ([, text, message]) => {
   expect(() => parse(text)).toThrow(message);
 });
 
-test('keeps no warnings', () => {
-  expect(parse('[!a b, !c d]').document.warnings).toEqual([]);
+test('reads the deepest text that the limit allows', () => {
+  expect(JSON.stringify(parse(`${'['.repeat(32)}${']'.repeat(32)}`).document)).toHaveLength(64);
 });
 
 test.for([

@@ -10,7 +10,8 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isAlias, isNode, isScalar, Pair, Scalar, visit, type Document, type Node } from 'yaml';
+import { isAlias, isNode, isScalar, Pair, Scalar, visit, YAMLSeq, type Document, type Node } from 'yaml';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readUserYaml } from '../../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -121,7 +122,10 @@ class ComposeReader {
       asTexts(fields[key]).map((path) => locate(directory, interpolate(path, variables)));
     const files = listPaths('path');
     const usualEnv = join(listPaths('project_directory')[0] ?? dirname(files[0]!), '.env');
-    const inner = loadVariables('env_file' in fields ? listPaths('env_file') : [usualEnv], variables);
+    const envFiles = 'env_file' in fields ? listPaths('env_file') : [usualEnv];
+    const inner = loadVariables(envFiles, variables, (message) => {
+      throw new ReplabError('usage', { message });
+    });
     this.#spend(stepsPerInclude + Object.keys(inner).length, depth);
     return this.merge(files, inner, depth);
   }
@@ -169,7 +173,12 @@ class ComposeReader {
 
   #load(file: string): readonly Fields[] {
     if (!this.#documents.has(file)) {
-      const { document } = readUserYaml('init', file, inputLimits.project, 'go');
+      const { document, laterDocuments } = readUserYaml('init', file, inputLimits.project, {
+        allowsSeveral: true,
+      });
+      // In Compose, an alias also finds an anchor of an earlier document. So all documents become one list.
+      const items = [document, ...laterDocuments].map(({ contents }) => contents);
+      document.contents = Object.assign(new YAMLSeq(), { items });
       markReplacements(document);
       document.setSchema('1.2', { schema: 'failsafe', merge: true });
       // The message does not quote the alias, which may be a password that begins with a star.
@@ -245,13 +254,17 @@ function readEnvironment(environment: unknown, source: string): readonly Project
   });
 }
 
-/** `outer` wins over the files, and a later line over an earlier one. */
-function loadVariables(files: readonly string[], outer: Variables): Variables {
+/**
+ * `outer` wins over the files, and a later line over an earlier one. `init` reads the project's `.env` files itself, and warns
+ * of an unreadable one then. Only a file of another name needs `warn`.
+ */
+function loadVariables(
+  files: readonly string[],
+  outer: Variables,
+  warn = (_: string): void => {},
+): Variables {
   const variables = { ...outer };
-  // The check `wrong-database` warns of a file that cannot be read.
-  for (const { name, value } of files.flatMap((file) =>
-    readEnvFile(file, () => {}, { quotesSpanLines: true }),
-  ))
+  for (const { name, value } of files.flatMap((file) => readEnvFile(file, warn, { quotesSpanLines: true })))
     if (!Object.hasOwn(outer, name)) variables[name] = interpolate(value, variables).slice(0, maxValueLength);
   return variables;
 }

@@ -1,6 +1,9 @@
+import { writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { listDefaultFiles, readServices } from '../../../../src/app/project/init/compose.ts';
+import { Project as InitProject } from '../../../../src/app/project/init/project.ts';
+import { readServiceTiers } from '../../../../src/app/project/init/stores.ts';
 import { installed } from '../../../support/installed.ts';
 import { enterProject } from '../../../support/project.ts';
 
@@ -10,17 +13,6 @@ const profiles = `services:\n  db: { image: "postgres:18" }\n  old: { image: mys
 
 const repeat = (count: number, line: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => line(index)).join('');
-
-/** Fields of a service that are against the YAML specification, and that Compose accepts. */
-const lenientFields: [string, string][] = [
-  ['a list that continues below its key', 'command: ["a",\n    "b"]'],
-  ['a list that continues at the margin', 'command: [\na, b\nc,\n# comment\n\t"d\ne"\n]'],
-  ['a map that continues at the margin', 'labels: { a:\nb,\nimage: mysql\n  }'],
-  ['double quotes that continue below their key', 'command: "a\n    image: mysql"'],
-  ['single quotes that continue at the margin', "command: 'a\r\n\r\nb'"],
-  ['a comment without a space', 'user: "a"#one\n    command: [a,#two\n      b]#three'],
-  ['an escaped single quote', `user: "it\\'s"`],
-];
 
 type Project = [kind: string, files: Record<string, string>, images: string[]];
 
@@ -122,11 +114,11 @@ const projects: Project[] = [
     },
     ['postgres:17'],
   ],
-  ...lenientFields.map(([kind, fields]): Project => [
-    kind,
-    { 'compose.yaml': `services:\n  a:\n    ${fields}\n    image: redis\n  b:\n    image: etcd\n` },
-    ['etcd', 'redis'],
-  ]),
+  [
+    'a merge key with its tag, as yq writes it',
+    { 'compose.yaml': `x-db: &db { image: redis }\n${db('!!merge <<: *db')}` },
+    ['redis'],
+  ],
   [
     'a second document',
     {
@@ -221,6 +213,22 @@ const mistakes: [kind: string, text: string, message: string][] = [
 test.for(mistakes)('init refuses %s', ([, text, message]) => {
   enterProject({ 'compose.yaml': text });
   expect(() => readServices(['compose.yaml'], '.')).toThrow(message);
+});
+
+test('init names the line of invalid YAML that only Compose tolerates', () => {
+  enterProject({ 'compose.yaml': 'services:\n  a:\n    command: ["a",\n    "b"]\n    image: redis\n' });
+  const project = new InitProject();
+  expect(readServiceTiers(project).flat()).toEqual([]);
+  expect(project.hasSkippedFile).toBe(true);
+  expect([...project.warnings]).toEqual([
+    expect.stringContaining('init skips compose.yaml: compose.yaml, line 4: This is not valid YAML.'),
+  ]);
+});
+
+test('the variables of an included project are not left out for their encoding', () => {
+  enterProject({ 'compose.yaml': 'include: [{ path: a.yaml, env_file: vars }]', 'a.yaml': image('${NAME}') });
+  writeFileSync('vars', '# café\nNAME=redis', 'latin1');
+  expect(() => readServices(['compose.yaml'], '.')).toThrow('vars names. It is not valid UTF-8');
 });
 
 describe.runIf(installed(['docker-compose'], 'micromamba install -c conda-forge docker-compose'))(
