@@ -125,7 +125,7 @@ function openInput(path: string, limit: InputLimit, isKeptWhole: boolean): Reada
   }
 }
 
-/** Warns of JSON such as `{"a": 1, "a": 2}`, whose parsed form is `value`. Earlier releases accepted it, so it is no error. */
+/** Warns of JSON such as `{"a": 1, "a": 2}`, whose parsed form is `value`. JSON allows it, so it is no error. */
 export function warnOfRepeatedField(
   context: { announce(text: string): void },
   subject: string,

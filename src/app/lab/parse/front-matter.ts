@@ -87,8 +87,6 @@ class FrontReader {
     this.yaml = parseLabYaml(mistakes.file, 2, yaml, 'The front matter is no YAML');
     const { document } = this.yaml;
     visit(document, {
-      // The releases accept anything in the fields of `ddia` that they do not read.
-      Pair: (_, { key }) => (isScalar(key) && key.value === 'ddia' ? visit.SKIP : undefined),
       Alias: (_, alias) => {
         throw this.wrong(
           alias,

@@ -34,7 +34,7 @@ import { placeholdersIn } from './placeholders.ts';
 
 const language = 'replab';
 
-/** Without front matter, these blocks have commands too. With it they are text, as in the releases. */
+/** Without front matter, these blocks have commands too. With it they are text, so that a lesson can show shell code. */
 const shellLanguages = new Set(['', 'sh', 'bash', 'shell']);
 
 const openingFence = /^ {0,3}(`{3,}|~{3,})/;
