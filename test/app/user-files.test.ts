@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { splitScript } from '../../src/app/cli/shell/script.ts';
 import { readTypedLines } from '../../src/app/cli/typed-lines.ts';
 import { readTextFile } from '../../src/cluster/user-files/input.ts';
+import { isLab } from '../../src/app/commands/shared/lab-names.ts';
 import { valueOfBytes } from '../../src/app/commands/shared/values.ts';
 import { openAll, openLab } from '../../src/app/lab/catalogue.ts';
 import { readAnswerFile } from '../../src/app/lab/exercises/answer-file.ts';
@@ -44,8 +45,19 @@ const forms: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8 with a byte order mark and CRLF': (text) => Buffer.from(`\uFEFF${crlf(text)}`),
   'UTF-16 of PowerShell': (text) => utf16(`\uFEFF${crlf(text)}`),
   'UTF-16BE': (text) => utf16(`\uFEFF${text}`).swap16(),
+  'UTF-16 that iconv has given a second mark': (text) => utf16(`\uFEFF\uFEFF${text}`),
+};
+
+const utf32 = (text: string): Buffer =>
+  Buffer.from(Uint32Array.from(text, (char) => char.codePointAt(0)!).buffer);
+
+const refusedForms: Readonly<Record<string, (text: string) => Buffer>> = {
+  'Latin-1': (text) => Buffer.from(`${text}é`, 'latin1'),
   'UTF-16LE without a mark': utf16,
   'UTF-16BE without a mark': (text) => utf16(text).swap16(),
+  'UTF-16 that is cut off': (text) => utf16(`\uFEFF${text}`).subarray(0, -1),
+  'UTF-32': (text) => utf32(`\uFEFF${text}`),
+  'UTF-32 without a mark': utf32,
 };
 
 function save(name: string, content: string | Buffer, dir = tempDir()): string {
@@ -97,15 +109,27 @@ describe.for(Object.entries(forms))('saved as %s', ([, encode]) => {
   });
 });
 
-test.for([
-  ['line 2 is damaged or in another encoding', Buffer.from('a\ncafé\nb', 'latin1')],
-  ['begins as UTF-16', utf16('\uFEFFab').subarray(0, -1)],
-  ['begins as UTF-16', utf16('\uFEFFa\uD800b')],
-  ['UTF-32', utf16('\uFEFF\0a\0')],
-  ['line 2 has a NUL byte', Buffer.from('select 1;\n\0\0\0')],
-  ['RTF', Buffer.from('{\\rtf1 a}')],
-] as const)('bytes that are no plain text are named: %s', ([cause, bytes]) => {
-  expect(decodeFile(bytes)).toEqual({ wrong: expect.stringContaining(cause) });
+describe.for(Object.entries(refusedForms))('saved as %s', ([, encode]) => {
+  const refusal = 'is not valid UTF-8 text. Save it as plain text in UTF-8';
+
+  test('a history is refused, although its strings may have NUL', () => {
+    expect(decodeFile(encode('{:value "a"}\n'), { allowNul: true })).toEqual({ wrong: refusal });
+  });
+
+  test('a pipe is refused', async () => {
+    const typed = readTypedLines(Readable.from([encode('a')]), signal);
+    await expect(typed.next()).rejects.toThrow(`Standard input ${refusal}`);
+  });
+
+  test('a lab is recognized, so that a list of labs can say what is wrong with it', () => {
+    expect(isLab(save('notes.md', encode(skeleton)))).toBe(true);
+  });
+});
+
+test('NUL is refused, except in a format that allows it', () => {
+  const bytes = Buffer.from('["a\0"]');
+  expect(decodeFile(bytes)).toHaveProperty('wrong');
+  expect(decodeFile(bytes, { allowNul: true })).toEqual({ text: '["a\0"]' });
 });
 
 test('a value keeps each byte of UTF-8, and UTF-16 loses only its byte order mark', () => {
@@ -202,7 +226,7 @@ describe('input that is left out is named', () => {
   });
 
   test('another edition of the book', () => {
-    const text = skeleton.replace('---\n', '---\nddia: { first: 5, second: &n 6, third: *n }\n');
+    const text = skeleton.replace('---\n', '---\nddia: { first: 5, second: 6, third: 6 }\n');
     expect(noteSkippedParts(readLab('one', 'one.md', text))).toEqual([
       'one.md:2: replab does not read the field ddia.third.',
     ]);

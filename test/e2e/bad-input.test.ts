@@ -119,11 +119,8 @@ describe('mistakes are told, and do nothing', () => {
   test('bytes that are no text are refused', async () => {
     const own = await cluster('--nodes', '1');
     const put = (input: Buffer) => own.run(['put', 'x', '-'], { input });
-    expect(await put(Buffer.from([0xff]))).toMatchObject({
-      exit: 3,
-      stderr: expect.stringContaining('not valid UTF-8'),
-    });
-    expect(await put(Buffer.from('a\0b'))).toMatchObject({ exit: 3, stderr: expect.stringContaining('NUL') });
+    for (const input of [Buffer.from([0xff]), Buffer.from('a\0b')])
+      expect(await put(input)).toMatchObject({ exit: 3, stderr: expect.stringContaining('not valid UTF-8') });
     expect(await own.json('get', 'x')).toMatchObject({ found: false });
   });
 

@@ -112,11 +112,11 @@ test.for(['utf8', 'utf16le'] as const)(
   'a large file in %s keeps each character and each line',
   async (encoding) => {
     const lines = Array.from({ length: 5000 }, (_, i) => `select '${'😀é'.repeat(150)}${i}'`);
-    const text = `${lines.join(';\n')};\n`;
+    const text = `\uFEFF${lines.join(';\n')};\n`;
     const { texts } = (await read('postgres', Buffer.from(text, encoding))) as ReadDump;
     expect(Buffer.from(texts.join(';\n'), 'latin1').toString() === lines.join(';\n')).toBe(true);
     await expect(read('postgres', Buffer.from(`${text}\0`, encoding))).rejects.toThrow(
-      'line 5001 has a NUL byte',
+      'f is not valid UTF-8',
     );
     expect(await read('postgres', Buffer.from(`${text}\\! id`, encoding))).toMatch(/^5001: /);
   },

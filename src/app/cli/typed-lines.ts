@@ -1,7 +1,7 @@
 import { createInterface, type Interface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { decodeUserText, tooLarge } from '../../cluster/user-files/read.ts';
-import { takeWholeLines } from '../../lib/decode-file.ts';
+import { requireText, tooLarge } from '../../cluster/user-files/read.ts';
+import { FileDecoder } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { TypedLines } from '../lab/aid.ts';
 
@@ -36,10 +36,10 @@ async function* decodeLines(stdin: Input): AsyncGenerator<string, null> {
   const source = 'Standard input';
   let bytes = Buffer.alloc(0);
   let given = 0;
-  // Only the first bytes show the encoding, so each round decodes from the start.
-  const takeNew = (whole: Uint8Array): readonly string[] => {
-    const all = decodeUserText(whole, source).split('\n');
-    const lines = all.slice(given, all.at(-1) === '' ? -1 : undefined);
+  // Each round decodes from the start, so that no chunk ends inside the byte order mark or a CRLF.
+  const takeNew = (isLast: boolean): readonly string[] => {
+    const all = requireText(new FileDecoder(bytes).decode(bytes, { isLast }), source).split('\n');
+    const lines = all.slice(given, isLast && all.at(-1) !== '' ? undefined : -1);
     given += lines.length;
     return lines;
   };
@@ -47,9 +47,9 @@ async function* decodeLines(stdin: Input): AsyncGenerator<string, null> {
   for await (const chunk of stdin as AsyncIterable<Buffer>) {
     bytes = Buffer.concat([bytes, chunk]);
     if (bytes.length > inputLimits.answers.bytes) throw tooLarge(source, inputLimits.answers);
-    yield* takeNew(takeWholeLines(bytes));
+    if (bytes.includes('\n')) yield* takeNew(false);
   }
-  yield* takeNew(bytes);
+  yield* takeNew(true);
   return null;
 }
 

@@ -1,7 +1,6 @@
 /** Finds and reads the `.env` files of a project. Their values are secrets, so no caller may print or store one. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { hasErrorCode } from '../../cluster/control/errors/errors.ts';
 import { explainUnreadable, readUserFile } from '../../cluster/user-files/read.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -57,10 +56,7 @@ export function readEnvFile(
   try {
     text = readUserFile(path, inputLimits.project);
   } catch (error) {
-    // One comment in Latin-1 must not hide the variables.
-    const isMisencoded = hasErrorCode(error, 'usage') && statSync(path).isFile();
-    if (isMisencoded) text = readFileSync(path, 'latin1');
-    else warn(`replab cannot see which databases ${path} names. ${explainUnreadable(error, path)}`);
+    warn(`replab cannot see which databases ${path} names. ${explainUnreadable(error, path)}`);
   }
 
   const start = /^[ \t]*(?:export[ \t]+)?([a-z_]\w{0,200})[ \t]*[=:]/;

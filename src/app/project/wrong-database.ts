@@ -69,14 +69,10 @@ export function findHazards(launch: Launch): readonly Hazard[] {
   const files = new Set(
     [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
   );
-  const unreadable: Hazard[] = [];
-  const noteUnreadable = (detail: string): void =>
-    void unreadable.push({
-      detail,
-      advice: 'Make it a readable file, or pass `--check none`.',
-      isCertain: true,
-    });
-  const inFiles = [...files].flatMap((path) => readEnvFile(path, noteUnreadable));
+  const unreadable = new Set<string>();
+  const read = (path: string): readonly ProjectVariable[] =>
+    readEnvFile(path, (detail) => void unreadable.add(detail));
+  const inFiles = [...files].flatMap(read);
   const seen = listSeenVariables(inFiles, launch.env);
 
   // A command of a replab.yaml in another directory begins by entering that.
@@ -85,14 +81,15 @@ export function findHazards(launch: Launch): readonly Hazard[] {
     return listSteps(line, line === command ? '.' : projectDirectory);
   });
 
-  return [
-    ...unreadable,
+  const hazards = [
     ...findUnmapped(launch, seen),
     ...findMissingPorts(launch, inFiles),
-    ...findOverridingLoaders(launch, steps, inFiles),
+    ...findOverridingLoaders(launch, steps, inFiles, read),
     ...findOwnAddresses(launch, steps),
     ...findOtherDrivers(launch, seen),
   ];
+  const advice = 'Make it a readable file, or pass `--check none`.';
+  return [...Array.from(unreadable, (detail) => ({ detail, advice, isCertain: true })), ...hazards];
 }
 
 /** The variables that hold the address of a database, and that replab will not point at the cluster. */
@@ -173,11 +170,11 @@ function findOverridingLoaders(
   launch: Launch,
   steps: readonly Step[],
   inFiles: readonly ProjectVariable[],
+  read: (path: string) => readonly ProjectVariable[],
 ): readonly Hazard[] {
   const hazards = new Map<string, Hazard>();
   for (const { title, files, areFilesKnown, advice, certainty } of findLoaders(steps)) {
-    // `findHazards` reports a `.env` that cannot be read.
-    const loaded = files?.flatMap((path) => readEnvFile(path, () => {})) ?? inFiles;
+    const loaded = files?.flatMap(read) ?? inFiles;
     const direct = listExposed(launch, loaded);
     // Without an address, the file may still set a port or an SQLite file, and the loader may take another file.
     const partial = pickAddresses(loaded, launch.stores).filter(({ name }) => isReplaced(launch, name));

@@ -1,7 +1,7 @@
 /** The rules for every file that a user gives: its limits and its encoding. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { decodeFile, type DecodeOptions } from '../../lib/decode-file.ts';
+import { decodeFile, type DecodedFile, type DecodeOptions } from '../../lib/decode-file.ts';
 import {
   describeDepth,
   describeSize,
@@ -24,7 +24,11 @@ export function matchExtension(path: string): string {
 
 /** `source`: the path, or `Standard input`. */
 export function decodeUserText(bytes: Uint8Array, source: string, options: DecodeOptions = {}): string {
-  const decoded = decodeFile(bytes, options);
+  return requireText(decodeFile(bytes, options), source);
+}
+
+/** Throws `usage`, with the name `source`, for bytes that were no text. */
+export function requireText(decoded: DecodedFile, source: string): string {
   if ('text' in decoded) return decoded.text;
   throw new ReplabError('usage', { message: `${source} ${decoded.wrong}.` });
 }

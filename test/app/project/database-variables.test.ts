@@ -130,10 +130,12 @@ test('a sentence, a reference, and a port without a host hold no address', () =>
   ]);
 });
 
-test('a comment in Latin-1 hides no variable', () => {
+test.for(['latin1', 'utf16le'] as const)('a .env in %s is reported, and not taken as empty', (encoding) => {
   enterProject({});
-  writeFileSync('.env', '# café\nA=1', 'latin1');
-  expect(readEnvFile('.env', expect.fail)).toEqual([{ name: 'A', value: '1', source: '.env' }]);
+  writeFileSync('.env', '# café\nA=1', encoding);
+  const warnings: string[] = [];
+  expect(readEnvFile('.env', (warning) => void warnings.push(warning))).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining('.env names. It is not valid UTF-8')]);
 });
 
 test.for([

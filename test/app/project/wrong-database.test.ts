@@ -27,6 +27,14 @@ function judge(command: string, files: Record<string, string> = {}, launch: Part
   return hazards.some(({ isCertain }) => isCertain) ? 'refused' : 'warned';
 }
 
+test.for([
+  ['.env', 'jest'],
+  ['settings', 'env-cmd -f settings jest'],
+] as const)('a file of variables that is no text is refused: %s', ([name, command]) => {
+  // As in UTF-16 without a byte order mark.
+  expect(judge(command, { [name]: 'A\0=\x001\0' })).toBe('refused');
+});
+
 const loaderScripts = withScripts({
   'db:up': 'env-cmd knex',
   postlint: 'npm run db:up',

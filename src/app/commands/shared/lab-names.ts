@@ -38,8 +38,8 @@ export function labNames(dir: string): readonly string[] {
 }
 
 /**
- * What `lab run FOLDER` runs: the Markdown labs, and scripts such as `quorum.replab`. `--dir` takes no scripts, as in the
- * releases. Throws `no-labs`.
+ * What `lab run FOLDER` runs: the Markdown labs, and scripts such as `quorum.replab`. `--dir` takes no scripts: it names a
+ * course, whose folder may also hold scripts that are no labs. Throws `no-labs`.
  */
 export function suiteNames(dir: string): readonly string[] {
   const markdown = labNames(dir);
@@ -83,7 +83,7 @@ function peekText(path: string): string {
     const bytes = readFileSync(path);
     const read = decodeFile(bytes);
     // A lab in a wrong encoding counts too, so that the list can say what is wrong with it.
-    return 'text' in read ? read.text : bytes.toString('latin1');
+    return 'text' in read ? read.text : bytes.toString().replaceAll(/[\0\uFFFD]/g, '');
   } catch {
     return '';
   }

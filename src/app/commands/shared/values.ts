@@ -14,20 +14,10 @@ export function checkWord(word: string, what: 'key' | 'value'): string {
   return checkSize(word, what);
 }
 
-/**
- * Returns the value in a file or in standard input. In UTF-8, each byte belongs to the value. UTF-16 needs its byte
- * order mark, because a guess could turn binary data into text.
- */
+/** Returns the value in a file or in standard input. In UTF-8, each byte belongs to the value, even a byte order mark. */
 export function valueOfBytes(bytes: Buffer, source: string): string {
-  if (/^(?:fffe|feff)/.test(bytes.toString('hex', 0, 2)))
-    return checkSize(decodeUserText(bytes, source, { keepLineEnds: true }), 'value');
-  if (!isUtf8(bytes))
-    throw new ReplabError('usage', { message: `${source} is not valid UTF-8; values are text.` });
-  if (bytes.includes(0))
-    throw new ReplabError('usage', {
-      message: `${source} contains a NUL byte, which a value cannot have. If it is text in UTF-16, save it as UTF-8.`,
-    });
-  return checkSize(bytes.toString('utf8'), 'value');
+  const text = decodeUserText(bytes, source, { keepLineEnds: true });
+  return checkSize(isUtf8(bytes) ? bytes.toString() : text, 'value');
 }
 
 /** The limits apply to the size of the JSON text. */

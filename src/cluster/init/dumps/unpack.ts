@@ -6,10 +6,10 @@
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
-import { detectEncoding, lineAt } from '../../../lib/decode-file.ts';
+import { FileDecoder } from '../../../lib/decode-file.ts';
 import { messageOf } from '../../../lib/text.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { decodeUserText } from '../../user-files/read.ts';
+import { requireText } from '../../user-files/read.ts';
 import type { DumpReader, DumpText } from './contract.ts';
 import { findInDump, listBytes } from './text.ts';
 import type { Spool } from './spool.ts';
@@ -62,30 +62,18 @@ export async function unpackDump(
 /** Returns UTF-8 without a byte order mark. A file that is UTF-8 already is only validated, and not copied. */
 async function decode(spool: Spool, { source, text }: NamedText, signal: AbortSignal): Promise<DumpText> {
   const head = text.read(0, pieceBytes);
-  const encoding = detectEncoding(Buffer.from(head, 'latin1'));
-  // A piece must not end inside a character.
-  const restOfCharacter = {
-    'utf-8': /^[\x80-\xBF]{0,3}/,
-    'utf-16le': /^(?:.[\xDC-\xDF])?/s,
-    'utf-16be': /^(?:[\xDC-\xDF].)?/s,
-  }[encoding];
+  const decoder = new FileDecoder(Buffer.from(head, 'latin1'), { keepLineEnds: true });
+  const isUtf8 = decoder.encoding === 'utf-8';
   const converted = await spool.store(source, async (write) => {
-    let at = 0;
-    let firstLine = 1;
-    while (at < text.length) {
-      const more = text.read(at, at + pieceBytes + 3);
-      const piece = more.slice(0, pieceBytes + restOfCharacter.exec(more.slice(pieceBytes))![0].length);
-      const decoded = decodeUserText(Buffer.from(piece, 'latin1'), source, {
-        keepLineEnds: true,
-        ...(at > 0 && { continues: { encoding, firstLine } }),
-      });
-      if (encoding !== 'utf-8') write(Buffer.from(decoded));
-      at += piece.length;
-      firstLine += lineAt(decoded, Infinity) - 1;
-      if (at < text.length) await setImmediate(undefined, { signal });
+    for (let at = 0; at < text.length; at += pieceBytes) {
+      const piece = Buffer.from(text.read(at, at + pieceBytes), 'latin1');
+      const isLast = at + pieceBytes >= text.length;
+      const decoded = requireText(decoder.decode(piece, { isLast }), source);
+      if (!isUtf8) write(Buffer.from(decoded));
+      if (!isLast) await setImmediate(undefined, { signal });
     }
   });
-  if (encoding !== 'utf-8') return converted;
+  if (!isUtf8) return converted;
   const bomLength = /^(?:\xEF\xBB\xBF)*/.exec(head)![0].length;
   return { length: text.length - bomLength, read: (from, to) => text.read(from + bomLength, to + bomLength) };
 }

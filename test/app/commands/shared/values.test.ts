@@ -9,12 +9,9 @@ describe('values are text', () => {
     expect(valueOfBytes(Buffer.from('\uFFFD'), 'f')).toBe('\uFFFD');
   });
 
-  test.for([
-    [Buffer.from([0x61, 0xff]), 'not valid UTF-8'],
-    [Buffer.from('a\0b'), 'a NUL byte'],
-  ] as const)('%j is refused', ([bytes, message]) => {
-    expect(() => valueOfBytes(bytes, 'Standard input')).toThrow(
-      `Standard input ${message === 'a NUL byte' ? 'contains' : 'is'} ${message}`,
+  test.for(['a\xFF', 'a\0b'])('%j is refused', (bytes) => {
+    expect(() => valueOfBytes(Buffer.from(bytes, 'latin1'), 'Standard input')).toThrow(
+      'Standard input is not valid UTF-8 text',
     );
   });
 
