@@ -6,7 +6,6 @@ import {
   CST,
   isCollection,
   isMap,
-  isPair,
   isScalar,
   Lexer,
   LineCounter,
@@ -99,15 +98,13 @@ function checkDocument(document: Document, limit: NestingLimit): void {
   if (error !== undefined) throw error;
 
   visit(document, {
-    Collection(_, { items, range }, parents) {
+    Collection(_, collection, parents) {
       if (parents.filter(isCollection).length >= limit.depth)
-        fail(range![0], 'RESOURCE_EXHAUSTION', describeDepth(limit));
+        fail(collection.range![0], 'RESOURCE_EXHAUSTION', describeDepth(limit));
+      if (!isMap(collection)) return;
 
       const seen = new Set<unknown>();
-      for (const key of items
-        .filter(isPair)
-        .map((pair) => pair.key)
-        .filter(isScalar)) {
+      for (const key of collection.items.map((pair) => pair.key).filter(isScalar)) {
         if (seen.has(key.value)) fail(key.range![0], 'DUPLICATE_KEY', 'Map keys must be unique');
         seen.add(key.value);
       }
