@@ -2,7 +2,6 @@ import { execute } from '../cli/execute.ts';
 import type { Host } from '../cli/host.ts';
 import { route } from '../cli/route.ts';
 import { errorFromWire, ReplabError } from '../../cluster/control/errors/errors.ts';
-import { parseJson } from '../../lib/parse-json.ts';
 
 /** The output of `--json`, with the exit code and the outcome. For a stream, `items` has all its documents. */
 export interface Document {
@@ -45,7 +44,7 @@ export function startCommandLine(words: readonly string[], { cluster, signal, on
       const lines = (rest + text).split('\n');
       rest = lines.pop()!;
       for (const line of lines) {
-        last = parseJson(line) as Document;
+        last = JSON.parse(line) as Document;
         onItem?.(last);
       }
     },

@@ -1,5 +1,4 @@
 import { maxControlLineBytes } from './message.ts';
-import { parseJson } from '../../lib/parse-json.ts';
 
 export function encodeLine(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
@@ -34,7 +33,7 @@ export function createLineReader(
     if (line.length === 0) return;
     let value: unknown;
     try {
-      value = parseJson(line.toString('utf8'));
+      value = JSON.parse(line.toString('utf8'));
     } catch {
       fail('a line is not JSON');
       return;

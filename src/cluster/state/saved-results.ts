@@ -5,7 +5,6 @@ import { onlyCluster } from './attach.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { namedFile, namesOfFiles } from './file-names.ts';
 import { clusterDir, listClusters, makePrivateDir, paths } from './state-dir.ts';
-import { parseJson } from '../../lib/parse-json.ts';
 
 /**
  * The results of commands that `--save NAME` has kept, one file each. An expectation, a condition that a later command
@@ -58,7 +57,7 @@ export function readSaved(clusterDirectory: string): SavedResults {
   return Object.fromEntries(
     namesOfFiles(dir, '.json').map((name) => [
       name,
-      parseJson(readFileSync(namedFile(dir, name, '.json'), 'utf8')) as SavedResult,
+      JSON.parse(readFileSync(namedFile(dir, name, '.json'), 'utf8')) as SavedResult,
     ]),
   );
 }

@@ -12,7 +12,6 @@ import { dropCommon, pickEach } from '../../lib/paged.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { DataFields, DataKey, DataTable, Dataset } from '../../model/dataset.ts';
 import type { ColumnValue } from '../../replication/log/entry.ts';
-import { parseJson } from '../../lib/parse-json.ts';
 
 /** The unit of a comparison: a row of a table, a string or a hash, or a member of a list, a set or a stream. */
 export interface DataItem {
@@ -195,7 +194,7 @@ function parseIfJson(text: string): object | string {
   if (!/^\s*[[{]/.test(text) || isJsonDeeperThan(text, deepestJson)) return text;
   const revive = (_: string, value: unknown, context?: { readonly source?: string }): unknown =>
     typeof value === 'number' || typeof value === 'boolean' ? (context?.source ?? String(value)) : value;
-  return tryOr(() => parseJson(text, revive) as object, text);
+  return tryOr(() => JSON.parse(text, revive) as object, text);
 }
 
 export type TwoSides<T> = readonly [readonly T[], readonly T[]];

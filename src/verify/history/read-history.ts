@@ -22,7 +22,6 @@ import { happenedIn, setupIn } from './setup.ts';
 import { SkipCounter } from './skipped.ts';
 import { isLastRead } from './steps.ts';
 import { type Value, isList } from './value.ts';
-import { parseJson } from '../../lib/parse-json.ts';
 
 export const historyFormats = ['ndjson', 'json', 'edn', 'log'] as const;
 
@@ -276,7 +275,7 @@ function parse(source: string, line: number, skipped: SkipCounter): Value {
   const { depth } = inputLimits.history;
   if (source.length > depth && isJsonDeeperThan(source, depth)) throw nestedTooDeep(line);
   try {
-    const value = parseJson(source, longInteger.test(source) ? keepDigits : undefined) as Value;
+    const value = JSON.parse(source, longInteger.test(source) ? keepDigits : undefined) as Value;
     if (hasRepeatedField(source, value)) skipped.add('repeat', line);
     return value;
   } catch (error) {

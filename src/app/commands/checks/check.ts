@@ -28,7 +28,6 @@ import { findHistoryOutcomes } from '../../../modes/single-leader/lost/history-o
 import { readKeptOutcomes } from './kept-outcomes.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
-import { parseJson } from '../../../lib/parse-json.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
 export const verdictExits = {
@@ -98,7 +97,7 @@ export const checkCommand = defineCommand({
     const file = given === '-' ? 'standard input' : given;
     if (options.export !== null) requireWritable('check', options.export);
     const recorded = await bytesOf(context, given);
-    const initial = options.initial === null ? undefined : (parseJson(options.initial) as Value);
+    const initial = options.initial === null ? undefined : (JSON.parse(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
     const claims = options.as === null ? null : namesIn(options.as);
     const isById = given !== args.history;

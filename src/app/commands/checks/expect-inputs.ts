@@ -9,7 +9,6 @@ import type { Context } from '../command.ts';
 import { nameInput, readText, warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
 import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
-import { parseJson } from '../../../lib/parse-json.ts';
 
 /** The inputs of an expectation: a cluster, its saved results, and the document `last`. */
 export interface Inputs {
@@ -47,7 +46,7 @@ async function readDocument(context: Context, from: string): Promise<object> {
   checkJsonDepth(text, source);
   let value: unknown;
   try {
-    value = parseJson(text);
+    value = JSON.parse(text);
   } catch {
     throw usageError(
       'expect',

@@ -11,7 +11,6 @@ import { shardOption } from '../shared/shards.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';
 import { copyChanges } from './sink/copy-changes.ts';
 import { withoutPassword } from '../../../lib/url-password.ts';
-import { parseJson } from '../../../lib/parse-json.ts';
 
 /** A long log takes long. Each single answer of the store still has the time of `--timeout`. */
 const longestRunMs = 3_600_000;
@@ -95,7 +94,7 @@ function parseField(context: Context, word: string): readonly [string, unknown] 
   const [field, value] = [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)];
   checkJsonDepth(value, `The field ${field}`);
   try {
-    const parsed: unknown = parseJson(value);
+    const parsed: unknown = JSON.parse(value);
     warnOfRepeatedField(context, `The value of ${field}`, value, parsed);
     return [field, parsed];
   } catch {

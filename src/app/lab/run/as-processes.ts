@@ -4,7 +4,6 @@ import type { Elsewhere, Invoked } from '../../commands/command.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Invoke } from './lab-run.ts';
 import { loadExeca } from '../../../cluster/os/load-execa.ts';
-import { parseJson } from '../../../lib/parse-json.ts';
 
 /**
  * Runs each command of a lab in a process of its own, as users do. A command that works only because of state in this
@@ -51,7 +50,7 @@ function documentOf(words: readonly string[], out: string, exit: ExitCode): obje
   const documents = out
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => parseJson(line) as Readonly<Record<string, unknown>>);
+    .map((line) => JSON.parse(line) as Readonly<Record<string, unknown>>);
   const ended = { exit, outcome: outcomeOf(exit) };
   if (words.some((word) => streams.includes(word)) && documents[0]?.['error'] === undefined)
     return { schema: 'replab.items/1', items: documents, ...ended };

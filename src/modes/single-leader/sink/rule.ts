@@ -7,7 +7,6 @@ import { explainUnreadable } from '../../../cluster/user-files/read.ts';
 import { importUserModule } from './import-module.ts';
 import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';
 import type { DocumentKey } from './store.ts';
-import { parseJson } from '../../../lib/parse-json.ts';
 
 export interface PlacedDocument extends DocumentKey {
   readonly document: SinkDocument;
@@ -49,7 +48,7 @@ export async function loadSinkRule(file: string | null): Promise<SinkRule> {
     try {
       // The copies keep the sink's data from the rule, and give the answer the form that the store will return.
       const given = computeWithin(maxComputeMs, () => exported[name]!(structuredClone(input)), tooSlow);
-      answer = parseJson(JSON.stringify(await given) ?? 'false');
+      answer = JSON.parse(JSON.stringify(await given) ?? 'false');
     } catch (error) {
       throw fail(`its function ${name} failed for ${about}: ${String(error)}`);
     }

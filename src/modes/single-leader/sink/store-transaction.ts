@@ -4,7 +4,6 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import type { DocumentKey, DocumentSwap, SinkStore, StoredText } from './store.ts';
 import { jsonObject } from '../../../cluster/control/json-schemas.ts';
-import { parseJson } from '../../../lib/parse-json.ts';
 
 export type SinkDocument = Readonly<Record<string, unknown>>;
 
@@ -71,7 +70,7 @@ export function isDocument(value: unknown): value is SinkDocument {
 export function parseDocument({ collection, id, text }: StoredText): SinkDocument {
   checkJsonDepth(text, `The document ${collection}/${id}`);
   try {
-    const value: unknown = parseJson(text);
+    const value: unknown = JSON.parse(text);
     if (isDocument(value)) return value;
   } catch {
     // The error below names the document.
