@@ -261,7 +261,7 @@ function readEnvironment(environment: unknown, source: string): readonly Project
 function loadVariables(
   files: readonly string[],
   outer: Variables,
-  warn = (_: string): void => {},
+  warn: (sentence: string) => void = () => {},
 ): Variables {
   const variables = { ...outer };
   for (const { name, value } of files.flatMap((file) => readEnvFile(file, warn, { quotesSpanLines: true })))
