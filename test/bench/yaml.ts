@@ -30,6 +30,7 @@ const shapes: Readonly<Record<keyof typeof readers, readonly Shape[]>> = {
     ['most keys', 'version: 1\n', 'k@: 1\n', '', fitting(5), /no section/],
     ['most pairs', 'version: 1\nx: [', ':,', ']', fitting(3), /no section/],
     ['one quoted text', 'version: 1\nx: "', 'aaaaaaaa', '"', Infinity, /no section/],
+    ['most errors', 'version: 1\nx: ', ']', '', fitting(1), /not valid YAML/],
     ['too many tokens', 'version: 1\nx: [', 'a,', ']', Infinity, /YAML tokens/],
   ],
   options: [
@@ -44,7 +45,7 @@ const shapes: Readonly<Record<keyof typeof readers, readonly Shape[]>> = {
   ],
   project: [
     ['10 × usual', 'services:\n', '  s@:\n    image: redis:7\n    ports: [6379]\n', '', 200, /redis@7/],
-    ['most pairs', 'image: redis:7\nx: [', ':,', ']', Infinity, /redis@7/],
+    ['most pairs', 'services:\n  s:\n    image: redis:7\nx: [', ':,', ']', Infinity, /redis@7/],
   ],
 };
 
