@@ -84,7 +84,7 @@ test.for([
   ],
   ['- nodes', 'line 1: Expected one option per line'],
   ['nodes: &a 1\nshards: *a', 'line 2: replab reads no aliases'],
-  [`nodes: 1\ninit: ${'['.repeat(9)}`, 'line 2: An options file has at most 8 levels'],
+  [`nodes: 1\ninit: ${'['.repeat(8)}${']'.repeat(8)}`, 'line 2: An options file has at most 8 levels'],
 ])('%j names its line', async ([text, message]) => {
   await expect(wordsOf(text!)).rejects.toThrow(`replab.yaml, ${message}`);
 });
