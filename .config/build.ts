@@ -8,7 +8,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BuildOptions } from 'esbuild';
-import { oldest } from '../bin/needs.js';
+import { minNodeVersion } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
 import { withAsciiFlags } from './ascii-flags.ts';
 import { buildPage } from './build-page.ts';
@@ -66,7 +66,7 @@ const options = {
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: `node${oldest}`,
+  target: `node${minNodeVersion}`,
   // esbuild would turn such patterns into calls of `RegExp`, which stay and run even if nothing uses them.
   supported: { 'regexp-unicode-property-escapes': true },
   define: {

@@ -14,16 +14,17 @@ case $PWD in
     ;;
 esac
 
-# A fresh clone has no tools, and the user's Node.js may be too old for the build. `npm ci` brings both, and runs this
-# script again. It must not inherit the options of the command that runs now, nor print into the output of `npm pack`.
+# A project with an older Node.js may install replab from a git URL.
+case $REPLAB_NODE in /*) PATH=${REPLAB_NODE%/*}:$PATH ;; esac
+sh .config/check-node.sh
+
+# A fresh clone has no tools. `npm ci` brings them, and runs this script again. It must not inherit the options of the
+# command that runs now, nor print into the output of `npm pack`.
 if [ ! -e node_modules/esbuild ]; then
   unset npm_config_global npm_config_location npm_config_dry_run npm_config_json
   exec npm ci --include=dev --include=optional >&2
 fi
 
-node .config/install-node.mjs
-# The shell must look for `node` again, to find the one just installed.
-hash -r
 node .config/build.ts
 node .config/declarations.ts
 # setup.sh looks for this file, so that it installs again if this script has failed.

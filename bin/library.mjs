@@ -1,13 +1,9 @@
-// `import … from 'replab'`, if it is built and this Node.js can load it.
-import { createRequire } from 'node:module';
-import { howToBuild, isBuilt, isNewEnough, oldest } from './needs.js';
+// `import … from 'replab'`, if this Node.js can run it and it is built.
+import { createRequire } from 'module';
+import { whyNotBuilt, whyTooOld } from './needs.js';
 
-if (!isBuilt) throw new Error(`replab is not built. ${howToBuild()}`);
-if (!isNewEnough(process.versions.node)) {
-  throw new Error(
-    `The library of replab needs Node.js ${oldest} or newer, and this is ${process.versions.node}.`,
-  );
-}
+const refusal = whyTooOld() || whyNotBuilt();
+if (refusal !== null) throw new Error(refusal);
 
 // Not `await import`: `require('replab')` works only where no module waits.
 const library = /** @type {typeof import('../src/app/library/index.ts')} */ (

@@ -1,24 +1,35 @@
-// What replab needs before it can load: its build, and a Node.js that is new enough.
-const { existsSync } = require('node:fs');
-const { dirname } = require('node:path');
+// What replab needs before it can load: a Node.js that is new enough, and its build.
+// An old Node.js must get as far as the error message, so the files of this folder use no recent syntax.
+const { existsSync } = require('fs');
+const { dirname } = require('path');
 
-/** The oldest major version of Node.js that runs replab. `engines` in package.json has the same number. */
-const oldest = 26;
+const minNodeVersion = require('../package.json').engines.node.replace('>=', '');
 
-const root = `${dirname(__dirname)}/`;
-
-const isBuilt = existsSync(`${root}dist/cli.cjs`);
-
-/** @param {string} version such as 26.1.0 */
-function isNewEnough(version) {
-  return Number.parseInt(version, 10) >= oldest;
+/** Turns 26.15.1 into 26015001. @param {string} version */
+function toNumber(version) {
+  return version.split('.').reduce((number, part) => number * 1000 + Number.parseInt(part, 10), 0);
 }
 
-/** The way out if replab is not built. Only a clone has the source to build it from. */
-function howToBuild() {
-  return existsSync(`${root}src`)
-    ? `Run \`npm ci\` in ${root}`
-    : 'Install replab again, and let npm run its scripts: they build it.';
+/** An error message; null if this Node.js is new enough. */
+function whyTooOld() {
+  const running = process.versions.node;
+  if (toNumber(running) >= toNumber(minNodeVersion)) return null;
+  return `replab needs Node.js ${minNodeVersion} or newer, but ${process.execPath} is ${running}.`;
 }
 
-module.exports = { oldest, root, isBuilt, isNewEnough, howToBuild };
+/** An error message; null if replab is built. Only a clone has the source to build it from. */
+function whyNotBuilt() {
+  const root = dirname(__dirname);
+  if (existsSync(`${root}/dist/cli.cjs`)) return null;
+  const fix = existsSync(`${root}/src`) ? `run \`npm ci\` in ${root}` : 'install it without --ignore-scripts';
+  return `replab is not built: ${fix}.`;
+}
+
+/** Prints the message, if there is one, and exits with the code for a missing program. @param {string | null} message */
+function exitOn(message) {
+  if (message === null) return;
+  console.error(message);
+  process.exit(7);
+}
+
+module.exports = { minNodeVersion, whyTooOld, whyNotBuilt, exitOn };

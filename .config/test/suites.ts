@@ -32,7 +32,6 @@ const slowUnits: readonly string[] = [
   'test/engines/dumps.test.ts',
   'test/engines/sql-splitters.test.ts',
   'test/faults/conformance.test.ts',
-  'test/house/bin.test.ts',
   'test/modes/single-leader/operator/leadership.test.ts',
   'test/node/process/multi-leader/handler-process.test.ts',
   'test/node/process/process.test.ts',

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 26
+          node-version: ^26.15.1
       - run: npm run site -- --out "$RUNNER_TEMP/site"
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -29,6 +29,16 @@ test('the program has the streams, the arguments and the exit code, and can call
   expect(await clustersOf(own)).toEqual([]);
 });
 
+test('the program keeps the `node` of its project, and its calls of replab use another', async () => {
+  const project = tempDir();
+  writeFileSync(join(project, 'node'), '#!/bin/sh\necho v20.1.0\n', { mode: 0o755 });
+  const lines = script('node --version; replab get x');
+  const ran = await shell().run([...small, '--setup', 'replab put x 1', ...lines], {
+    env: { PATH: `${project}:/usr/bin:/bin` },
+  });
+  expect(ran).toMatchObject({ exit: 0, stdout: 'v20.1.0\n1\n' });
+});
+
 test('a program keeps its own REPLICA_PORT, but not that of another cluster', async () => {
   const own = shell();
   const printPort = async (env: Record<string, string>) =>

@@ -1,36 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { machine, type } from 'node:os';
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { describe, expect, test } from 'vitest';
-import { isNewEnough } from '../../bin/needs.js';
-import { errorDocumentOf } from '../../src/app/cli/document.ts';
-import { ReplabError } from '../../src/cluster/control/errors/errors.ts';
+import { expect, test } from 'vitest';
+import { minNodeVersion } from '../../bin/needs.js';
 import { root } from '../support/root.ts';
-import { tempDir, until } from '../support/until.ts';
-
-/** Stands for the command line: says how it was started, and exits or waits as told. */
-const cli = `
-  const { readFileSync, writeFileSync } = require('node:fs');
-  const args = process.argv.slice(2);
-  if (args[0] === 'exit') process.exit(Number(args[1]));
-  if (args[0] === 'wait') {
-    process.on('SIGTERM', () => (writeFileSync(args[1], ''), process.exit(143)));
-    setInterval(() => {}, 1000);
-  }
-  console.log(JSON.stringify({ args, input: readFileSync(0, 'utf8'), starts: process.env.STARTS }));
-`;
+import { tempDir } from '../support/until.ts';
 
 function writeScript(path: string, lines: string): string {
   mkdirSync(dirname(path), { recursive: true });
@@ -38,261 +12,94 @@ function writeScript(path: string, lines: string): string {
   return path;
 }
 
-/** Writes a `node` that claims a version, notes its start in $STARTS, and is this Node.js otherwise. */
+/** Writes a `node` that claims a version, and is this Node.js otherwise. */
 function writeNode(dir: string, version: string): string {
   const claim = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;
-  const lines = [
-    `[ "$1" = --version ] && exec echo v${version}`,
-    `export STARTS="\${STARTS:+$STARTS }${version}"`,
-    `exec '${process.execPath}' --import 'data:text/javascript,${claim}' "$@"`,
-  ];
-  return writeScript(join(dir, 'node'), lines.join('\n'));
+  const line = `exec '${process.execPath}' --import 'data:text/javascript,${claim}' "$@"`;
+  return writeScript(join(dir, 'node'), line);
 }
 
-/** The real bin/ in a folder whose name has a space. On the path are a Node.js, and an npm that serves 26.50.0. */
-function setUp({ version = '20.1.0', built = true } = {}) {
+/** A clone whose name has a space. Its command line prints its version of Node.js and its arguments. */
+function setUp(versionOnPath: string) {
   const home = tempDir();
-  const dir = join(home, 'my replab');
-  cpSync(join(root, 'bin'), join(dir, 'bin'), { recursive: true });
-  writeFileSync(join(dir, 'package.json'), '{ "type": "module" }');
-  mkdirSync(join(dir, 'dist'));
-  if (built) writeFileSync(join(dir, 'dist/cli.cjs'), cli);
+  const clone = join(home, 'my replab');
+  for (const path of ['bin', 'package.json', '.config/check-node.sh', '.config/prepare.sh', '.config/setup.sh'])
+    cpSync(join(root, path), join(clone, path), { recursive: true });
+  writeScript(join(clone, 'dist/cli.cjs'), 'console.log(process.versions.node, process.argv.slice(2))');
+  const node = writeNode(join(home, 'path'), versionOnPath);
 
-  writeNode(join(home, 'package/bin'), '26.50.0');
-  writeFileSync(join(home, 'package/LICENSE'), '');
-  execFileSync('tar', ['-czf', 'node.tgz', 'package'], { cwd: home });
-  const sum = createHash('sha512').update(readFileSync(join(home, 'node.tgz')));
-  writeFileSync(
-    join(dir, 'bin/runtimes.txt'),
-    `${type()} ${machine()} node@26.50.0 sha512-${sum.digest('base64')}\n`,
-  );
-  const setNpm = (lines: string): string => writeScript(join(home, 'path/npm'), lines);
-  setNpm('cp "$HOME/node.tgz" "$4"');
-  writeNode(join(home, 'path'), version);
-
-  const env = { HOME: home, PATH: `${join(home, 'path')}:/usr/bin:/bin` };
-  const run = (args: readonly string[], { bin = join(dir, 'bin/replab'), more = {}, input = '' } = {}) =>
-    execa(bin, args, { env: { ...env, ...more }, extendEnv: false, reject: false, input });
-  return { home, dir, cache: join(home, '.cache/replab'), setNpm, run };
+  const PATH = `${join(clone, 'node_modules/.bin')}:${dirname(node)}:/usr/bin:/bin`;
+  const run = (words: readonly string[], env = {}) =>
+    execa(words[0]!, words.slice(1), { cwd: clone, env: { PATH, ...env }, extendEnv: false, reject: false });
+  return { home, clone, replab: join(clone, 'bin/replab'), run };
 }
 
-const startsOf = ({ stdout }: { stdout: string }): string =>
-  (JSON.parse(stdout) as { starts: string }).starts;
+const refusalOf = (version: string): string =>
+  `replab needs Node.js ${minNodeVersion} or newer, but ${process.execPath} is ${version}.`;
 
-test('the runtime must be 26 or newer', () => {
-  const versions = ['20.20.0', '24.21.0', '25.9.0', '26.0.0', '100.0.0'];
-  expect(versions.filter(isNewEnough)).toEqual(['26.0.0', '100.0.0']);
-});
-
-describe('bin/replab', () => {
-  test('starts a Node.js on the path once, if it is new enough, also through a link', async () => {
-    const { home, dir, run } = setUp({ version: '26.0.0' });
-    const bin = join(home, 'replab');
-    symlinkSync(join(dir, 'bin/replab'), bin);
-    const { stdout, stderr } = await run(['put', '--', '-k', 'a b'], { bin });
-    expect(JSON.parse(stdout)).toEqual({ args: ['put', '--', '-k', 'a b'], input: '', starts: '26.0.0' });
-    expect(stderr).toBe('');
-    expect((await run(['exit', '9'], { bin })).exitCode).toBe(9);
-  });
-
-  test('prefers the Node.js of a clone, and REPLAB_NODE to that; so does a link to bin/replab.js', async () => {
-    const { home, dir, run } = setUp();
-    writeNode(join(dir, 'node_modules/.node/bin'), '26.20.0');
-    const more = { REPLAB_NODE: writeNode(join(home, 'mine'), '27.0.0') };
-    const bin = join(home, 'replab');
-    symlinkSync(join(dir, 'bin/replab.js'), bin);
-    const ran = await Promise.all([run([]), run([], { more }), run([], { bin }), run([], { bin, more })]);
-    expect(ran.map(startsOf)).toEqual(['26.20.0', '27.0.0', '20.1.0 26.20.0', '20.1.0 27.0.0']);
-  });
-
-  test.for([
-    { named: 'missing', why: /missing does not run \(ENOENT\)/ },
-    { named: 'old/node', why: /old\/node is Node.js 24.9.0/ },
-    { named: 'true', why: /true does not run as Node.js/ },
-  ])('refuses REPLAB_NODE=$named', async ({ named, why }) => {
-    const { home, run } = setUp({ version: '26.0.0' });
-    writeNode(join(home, 'old'), '24.9.0');
-    writeFileSync(join(home, 'true'), '#!/bin/sh\n', { mode: 0o755 });
-    const ran = await run([], { more: { REPLAB_NODE: join(home, named) } });
-    expect(ran).toMatchObject({ exitCode: 7, stdout: '', stderr: expect.stringMatching(why) });
-  });
-
-  test('says what to do when it is not built', async () => {
-    const { dir, run } = setUp({ built: false });
-    mkdirSync(join(dir, 'src'));
-    expect(await run(['status'])).toMatchObject({
-      exitCode: 7,
-      stderr: expect.stringMatching(/not built[^]*fix: Run `npm ci` in .*my replab\/$/),
-    });
+test.for([minNodeVersion, '26.100.0', '100.0.0'])('Node.js %s runs it, also through a link', async (version) => {
+  const { home, replab, run } = setUp(version);
+  symlinkSync(replab, join(home, 'link'));
+  expect(await run([join(home, 'link'), '--', 'a b'])).toMatchObject({
+    exitCode: 0,
+    stdout: `${version} [ '--', 'a b' ]`,
+    stderr: '',
   });
 });
 
-describe('with an old Node.js', () => {
-  test('the first command fetches a runtime and says so; the next one starts it directly', async () => {
-    const { cache, run } = setUp({ version: '24.9.0' });
-    const first = await run(['put', 'x'], { input: 'typed' });
-    expect(JSON.parse(first.stdout)).toEqual({
-      args: ['put', 'x'],
-      input: 'typed',
-      starts: '24.9.0 26.50.0',
-    });
-    expect(first.stderr).toBe(
-      `replab needs Node.js 26 or newer, and this is 24.9.0. It fetches node@26.50.0 with npm, once, into ${cache}.`,
-    );
-    const second = await run([]);
-    expect([startsOf(second), second.stderr]).toEqual(['26.50.0', '']);
-  });
+test.for(['24.21.0', '26.9.0', '26.15.0'])('each way in refuses Node.js %s', async (version) => {
+  const { replab, run } = setUp(version);
+  for (const words of [[replab], ['sh', '.config/setup.sh'], ['sh', '.config/prepare.sh']])
+    expect(await run(words)).toMatchObject({ exitCode: 7, stdout: '', stderr: refusalOf(version) });
+  expect((await run(['node', 'bin/library.mjs'])).stderr).toContain(`Error: ${refusalOf(version)}`);
+});
 
-  test('two first commands at once both run, and leave one runtime', async () => {
-    const { home, setNpm, run } = setUp();
-    // Each download ends only after both have begun.
-    setNpm(
-      'echo >>"$HOME/begun"; until [ $(wc -l <"$HOME/begun") = 2 ]; do sleep 0.05; done; cp "$HOME/node.tgz" "$4"',
-    );
-    const more = { XDG_CACHE_HOME: join(home, 'my cache') };
-    const ran = await Promise.all([run(['exit', '9'], { more }), run(['exit', '0'], { more })]);
-    expect(ran.map(({ exitCode }) => exitCode)).toEqual([9, 0]);
-    expect(readdirSync(join(home, 'my cache/replab'))).toEqual(['node@26.50.0']);
-    expect(startsOf(await run([], { more }))).toBe('26.50.0');
-  });
-
-  test('Ctrl-C during the download leaves nothing', async () => {
-    const { cache, setNpm, run } = setUp();
-    setNpm('echo half >"$4/node.tgz"; kill -INT $PPID; exec sleep 60');
-    expect((await run([])).exitCode).toBe(130);
-    expect(readdirSync(cache)).toEqual([]);
-  });
-
-  test('the next fetch removes what a killed one left, and a damaged runtime is refused', async () => {
-    const { cache, setNpm, run } = setUp();
-    setNpm(
-      '[ -e "$HOME/killed" ] || { : >"$HOME/killed"; kill -KILL $PPID; exit; }; cp "$HOME/node.tgz" "$4"',
-    );
-    expect((await run([])).signal).toBe('SIGKILL');
-    expect((await run([])).exitCode).toBe(0);
-    expect(readdirSync(cache)).toEqual(['node@26.50.0']);
-    // This command notes that the runtime works.
-    expect(startsOf(await run([]))).toBe('26.50.0');
-    expect(existsSync(join(cache, 'node@26.50.0/works'))).toBe(true);
-    for (const damaged of ['', '#!/bin/sh\nkill -KILL $$\n']) {
-      writeFileSync(join(cache, 'node@26.50.0/bin/node'), damaged);
-      expect(await run([])).toMatchObject({
-        exitCode: 7,
-        stderr: expect.stringContaining('fetches it again'),
-      });
-    }
-  });
-
-  test.for(['SIGTERM', 'SIGKILL'] as const)('%s ends the command that it was handed to', async (signal) => {
-    const { home, run } = setUp();
-    const ended = join(home, 'ended');
-    const running = run(['wait', ended]);
-    await once(running.stdout, 'data');
-    running.kill(signal);
-    await until('the command ends in good order', () => existsSync(ended));
-    expect(await running).toMatchObject(signal === 'SIGTERM' ? { exitCode: 143 } : { signal });
-  });
-
-  test('tab completion starts no download', async () => {
-    const { cache, run } = setUp();
-    expect((await run(['__complete', 'bash'])).stdout).toBe('');
-    expect(existsSync(cache)).toBe(false);
-  });
-
-  test('a file with the wrong checksum is refused', async () => {
-    const { cache, setNpm, run } = setUp();
-    setNpm('echo other >"$4/node.tgz"');
-    expect(await run([])).toMatchObject({ exitCode: 7, stderr: expect.stringContaining('wrong checksum') });
-    expect(readdirSync(cache)).toEqual([]);
-  });
-
-  test('without a registry, the error has the cause, the way out and the form of other errors', async () => {
-    const { setNpm, run } = setUp();
-    setNpm(`echo '{ "error": { "summary": "connect ECONNREFUSED" } }'; exit 1`);
-    const { exitCode, stdout } = await run(['up', '--json']);
-    const document = JSON.parse(stdout) as { error: object };
-    expect([exitCode, document]).toMatchObject([
-      7,
-      {
-        schema: 'replab.error/1',
-        exit: 7,
-        outcome: 'not-installed',
-        error: {
-          code: 'no-runtime',
-          why: expect.stringContaining('npm says "connect ECONNREFUSED"'),
-          fix: expect.stringContaining('REPLAB_NODE'),
-        },
-      },
-    ]);
-    const other = errorDocumentOf(new ReplabError('interrupted'));
-    expect(Object.keys(document)).toEqual(Object.keys(other));
-    expect(Object.keys(document.error)).toEqual(Object.keys(other['error'] as object));
+test('REPLAB_NODE serves where the PATH has an old Node.js, or none', async () => {
+  const { home, replab, run } = setUp('20.1.0');
+  const REPLAB_NODE = writeNode(join(home, 'my node'), '27.0.0');
+  expect((await run([replab], { REPLAB_NODE })).stdout).toBe('27.0.0 []');
+  expect((await run([replab], { REPLAB_NODE, PATH: home })).stdout).toBe('27.0.0 []');
+  expect(await run([replab], { PATH: home })).toMatchObject({
+    exitCode: 7,
+    stderr: expect.stringContaining('cannot find node'),
   });
 });
 
-describe('import "replab"', () => {
-  const load = (options: { version: string; built: boolean }): string => {
-    const { home, dir } = setUp(options);
-    return spawnSync(join(home, 'path/node'), [join(dir, 'bin/library.mjs')], { encoding: 'utf8' }).stderr;
-  };
-
-  test('tells an old Node.js which one it needs', () => {
-    expect(load({ version: '24.9.0', built: true })).toMatch(
-      /^Error: The library of replab needs Node.js 26 or newer, and this is 24.9.0.$/m,
-    );
-  });
-
-  test('has all that the library exports', async () => {
-    const exported = async (path: string): Promise<string[]> =>
-      Object.keys((await import(join(root, path))) as object).toSorted();
-    expect(await exported('bin/library.mjs')).toEqual(await exported('dist/library.js'));
-  });
-
-  test('says what to do when replab is not built', () => {
-    expect(load({ version: '26.0.0', built: false })).toMatch(
-      /^Error: replab is not built. Install replab again/m,
-    );
+test.for(['missing', 'empty', 'true', 'path'])('a REPLAB_NODE that is no Node.js is refused: %s', async (name) => {
+  const { home, replab, run } = setUp(minNodeVersion);
+  writeFileSync(join(home, 'empty'), '', { mode: 0o755 });
+  writeScript(join(home, 'true'), '');
+  // As in a program under `replab run` that names another Node.js.
+  const env = { REPLAB_NODE: join(home, name), REPLAB_CHECKED_NODE: process.execPath };
+  expect(await run([replab], env)).toMatchObject({
+    exitCode: 7,
+    stderr: `replab needs Node.js, but REPLAB_NODE is ${env.REPLAB_NODE}, which does not run as Node.js.`,
   });
 });
 
-describe('the Node.js of a clone', () => {
-  function setUpClone(version: string) {
-    const clone = setUp({ version });
-    mkdirSync(join(clone.dir, 'node_modules/.bin'), { recursive: true });
-    const script = join(clone.dir, '.config/install-node.mjs');
-    cpSync(join(root, '.config/install-node.mjs'), script);
-    const install = () => clone.run([script], { bin: join(clone.home, 'path/node') });
-    return { ...clone, install, link: join(clone.dir, 'node_modules/.bin/node') };
-  }
+test('a Node.js in the node_modules of a clone does not hide that of the user', async () => {
+  const { clone, run } = setUp(minNodeVersion);
+  writeNode(join(clone, 'node_modules/.bin'), '26.10.0');
+  expect(await run(['sh', '.config/check-node.sh'])).toMatchObject({ exitCode: 0, stderr: '' });
+});
 
-  test('is the pinned one, for scripts and for replab, and is fetched once', async () => {
-    const { install, link, run, setNpm } = setUpClone('20.1.0');
-    expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
-    setNpm('exit 1');
-    expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
-    expect((await run(['--version'], { bin: link })).stdout).toBe('v26.50.0');
-    expect(startsOf(await run([]))).toBe('26.50.0');
-  });
+test('without a build, the command and the library say what to do', async () => {
+  const { clone, replab, run } = setUp(minNodeVersion);
+  rmSync(join(clone, 'dist'), { recursive: true });
+  const message = 'replab is not built: install it without --ignore-scripts.';
+  expect(await run([replab])).toMatchObject({ exitCode: 7, stderr: message });
+  expect((await run(['node', 'bin/library.mjs'])).stderr).toContain(`Error: ${message}`);
+});
 
-  test('replaces one that has become too old', async () => {
-    const { dir, install, link, run } = setUpClone('26.0.0');
-    writeNode(join(dir, 'node_modules/.node/bin'), '24.21.0');
-    expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
-    expect((await run(['--version'], { bin: link })).stdout).toBe('v26.50.0');
-  });
+test('bin/library.mjs has all that the library exports', async () => {
+  const listExports = async (path: string): Promise<string[]> =>
+    Object.keys((await import(join(root, path))) as object).toSorted();
+  expect(await listExports('bin/library.mjs')).toEqual(await listExports('dist/library.js'));
+});
 
-  test.for([
-    ['no pin', '26.0.0', 0, /none for this platform[^]*uses Node.js 26.0.0 from the PATH/],
-    ['no package', '26.0.0', 0, /npm says "no such version"[^]*uses Node.js 26.0.0 from the PATH/],
-    ['no package', '22.1.0', 1, /Node.js 22.1.0 is too old. Install 26 or newer/],
-  ] as const)(
-    'with %s and Node.js %s, the installation exits with %i',
-    async ([lack, version, exit, text]) => {
-      const { dir, install, link, setNpm } = setUpClone(version);
-      if (lack === 'no pin') writeFileSync(join(dir, 'bin/runtimes.txt'), '');
-      else setNpm('echo no such version >&2; exit 1');
-      expect(await install()).toMatchObject({ exitCode: exit, stderr: expect.stringMatching(text) });
-      expect(existsSync(link)).toBe(false);
-    },
-  );
+// With a bare major version, setup-node may take an older release from the runner's cache.
+test('each workflow asks for a Node.js that is new enough', async () => {
+  const args = ['grep', '-hoE', 'node-version: [^ ]+', '--', '.github', 'README.md', 'docs'];
+  const { stdout } = await execa('git', args, { cwd: root, lines: true });
+  expect(new Set(stdout)).toEqual(new Set([`node-version: ^${minNodeVersion}`]));
 });

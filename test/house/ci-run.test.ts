@@ -25,6 +25,7 @@ function startRun(args: readonly string[], scripts: Readonly<Record<string, stri
   const policy = join(clone, 'policy-rc.d');
   const standIns: Record<string, string> = {
     ...Object.fromEntries(installers.map((path) => [path, `echo ${path} >>calls`])),
+    '.config/check-node.sh': '',
     // The user is root, and packages are missing.
     'bin/id': 'echo 0',
     'bin/ruby': 'exit 1',

@@ -5,13 +5,13 @@ import { expect, test } from 'vitest';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 
-test('a clone installs once, and again after a failure, a new lockfile or a new pin of Node.js', async () => {
+test('a clone installs once, and again after a failure or a new lockfile', async () => {
   const clone = tempDir();
   const changeAt = (path: string, time: Date) => utimesSync(join(clone, path), time, time);
   const [past, future] = [new Date(0), new Date(Date.now() + 86_400_000)];
   for (const dir of ['.config', 'bin', 'dist', 'node_modules']) mkdirSync(join(clone, dir));
   copyFileSync(join(root, '.config/setup.sh'), join(clone, '.config/setup.sh'));
-  for (const path of ['package-lock.json', 'bin/runtimes.txt', 'dist/cli.cjs']) {
+  for (const path of ['package-lock.json', '.config/check-node.sh', 'dist/cli.cjs']) {
     writeFileSync(join(clone, path), '');
     changeAt(path, past);
   }
@@ -25,9 +25,6 @@ test('a clone installs once, and again after a failure, a new lockfile or a new 
   };
 
   expect([await setUp('1'), await setUp(), await setUp()]).toEqual(['fails', 'installs', 'is installed']);
-  for (const path of ['package-lock.json', 'bin/runtimes.txt']) {
-    changeAt(path, future);
-    expect(await setUp(), path).toBe('installs');
-    changeAt(path, past);
-  }
+  changeAt('package-lock.json', future);
+  expect(await setUp()).toBe('installs');
 });

@@ -65,7 +65,14 @@ export function startUserProgram(
   requireUserProgram(words[0]!);
   const detached = hasOwnGroup(scope);
   const mark = (detached ? guardedMark : '') + randomUUID();
-  const env: NodeJS.ProcessEnv = { ...process.env, PATH: programPath(), [programMarkVariable]: mark };
+  const env: NodeJS.ProcessEnv = {
+    ...process.env,
+    PATH: programPath(),
+    // The program's `node` may be too old for replab. With these, bin/replab starts this one, and does not test it first.
+    REPLAB_NODE: process.execPath,
+    REPLAB_CHECKED_NODE: process.execPath,
+    [programMarkVariable]: mark,
+  };
   for (const [name, value] of Object.entries(variables)) env[name] = value ?? undefined;
   // The guard of a group finds children by their parent, so the kernel must not end that first.
   const [file, ...args] = detached ? words : [...(parentDeathCommand() ?? []), ...words];

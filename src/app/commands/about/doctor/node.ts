@@ -1,8 +1,5 @@
 import type { Check, MachineFinding } from './check.ts';
 
-/** The oldest major version of Node.js that runs replab. bin/needs.js has the same number. */
-const oldest = 26;
-
 export const nodeCheck: Check = {
   title: 'Node.js',
   look: ({ env }) => [version(), ...nodeOptions(env['NODE_OPTIONS'] ?? '')],
@@ -10,10 +7,10 @@ export const nodeCheck: Check = {
 
 function version(): MachineFinding {
   const { node: running, sqlite } = process.versions;
-  if (Number.parseInt(running, 10) < oldest || sqlite === undefined) {
+  if (sqlite === undefined) {
     return {
       level: 'trouble',
-      what: `Node.js ${running} at ${process.execPath} is too old: replab needs ${oldest} or newer, with node:sqlite.`,
+      what: `Node.js ${running} at ${process.execPath} was built without node:sqlite, which replab needs.`,
       fix: 'Install one from https://nodejs.org.',
     };
   }

@@ -40,7 +40,7 @@ export const examples = {
     steps: ['npm install', 'replab run'],
   },
   library: {
-    summary: "a Vitest suite that uses replab's library; it needs Node.js 26 or newer",
+    summary: "a Vitest suite that uses replab's library",
     steps: ['npm install --ignore-scripts', 'npm test'],
   },
 } as const satisfies Record<string, ExampleProject>;
