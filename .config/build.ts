@@ -76,10 +76,7 @@ const options = {
     'performance.now': '$loader.now',
   },
   // Only Ink's developer tools ask for the last one.
-  external: [
-    ...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }),
-    'react-devtools-core',
-  ],
+  external: [...Object.keys(manifest.dependencies), 'react-devtools-core'],
   logLevel: 'silent',
   metafile: true,
   write: false,

@@ -198,7 +198,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'cluster/user-files': { from: ['cluster/control', 'lib'], packages: ['yaml'] },
   'cluster/control': { from: ['cluster/os', ...model], packages: ['valibot'] },
-  'cluster/os': { from: ['replication', 'lib'], packages: ['execa', 'koffi'] },
+  'cluster/os': { from: ['replication', 'lib'], packages: ['execa'] },
   'node/process': { from: ['node/store', ...model] },
   'node/store': { from: model },
   'verify/sim': { from: model },

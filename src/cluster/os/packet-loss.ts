@@ -1,9 +1,12 @@
 /**
  * Makes one socket drop its incoming packets, without root. With the option IP_MINTTL, Linux discards each packet whose
- * TTL is below a minimum before TCP acknowledges it. Node.js cannot set that option, so the optional package koffi does.
+ * TTL is below a minimum before TCP acknowledges it. Node.js cannot set that option, so this file calls the C library
+ * through node:ffi.
  */
 import { once } from 'node:events';
+import type * as Ffi from 'node:ffi';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { tryOr } from '../../lib/try-or.ts';
 import { within } from './poll.ts';
 import { hasProc } from './proc.ts';
 import { readTcpRows } from './tcp-table.ts';
@@ -23,12 +26,13 @@ const maxTtl = 255;
 /** The index of `tcpi_unacked` among the 32-bit words of `struct tcp_info`. */
 const unackedWord = 6;
 
-/** Rejects unless `whyNoPacketLoss` gives null. */
-export async function loadPacketFilter(): Promise<PacketFilter> {
+/** Throws unless `whyNoPacketLoss` gives null. */
+export function loadPacketFilter(): PacketFilter {
   // The symbols of the running program include those of its C library, whether that is glibc or musl.
-  const libc = (await import('koffi')).default.load(null);
-  const setsockopt = libc.func('int setsockopt(int, int, int, void *, uint32_t)');
-  const getsockopt = libc.func('int getsockopt(int, int, int, void *, void *)');
+  const { setsockopt, getsockopt } = loadFfi().dlopen(null, {
+    setsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' },
+    getsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'pointer'], return: 'i32' },
+  }).functions;
   const set = (socket: Socket, name: keyof typeof options, value: number): void =>
     void setsockopt(findDescriptor(socket), ...options[name], Int32Array.of(value), 4);
   return {
@@ -45,12 +49,23 @@ export async function loadPacketFilter(): Promise<PacketFilter> {
   };
 }
 
+/** The module warns that it is experimental while it loads. The load is synchronous, so no other warning is lost. */
+function loadFfi(): typeof Ffi {
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back.
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    return process.getBuiltinModule('node:ffi');
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
+
 /** A clause; null if this system can drop packets. */
 export async function whyNoPacketLoss(): Promise<string | null> {
   if (!hasProc()) return 'replab can drop packets only on Linux';
-  const filter = await loadPacketFilter().catch(() => null);
-  if (filter === null)
-    return 'the optional npm package koffi, with which replab drops packets, does not load';
+  const filter = tryOr(loadPacketFilter, null);
+  if (filter === null) return 'this Node.js does not offer node:ffi, with which replab drops packets';
   return (await tryFilter(filter).catch(() => false)) ? null : 'this kernel drops no packets with IP_MINTTL';
 }
 

@@ -20,7 +20,7 @@ export class Blackhole {
   readonly refresh = shareRuns(() => this.#readClients());
   /** The sockets that drop packets, each with the last state of its client. */
   readonly #clients = new Map<Socket, TcpRow | null>();
-  #filter: Promise<PacketFilter> | undefined;
+  #filter: PacketFilter | undefined;
   /** Resolves when all sockets that were added so far drop packets. */
   #added: Promise<unknown> = Promise.resolve();
 
@@ -43,7 +43,7 @@ export class Blackhole {
 
   async #drop(socket: Socket): Promise<void> {
     if (this.#filter === undefined) setInterval(() => void this.refresh(), pollMs).unref();
-    const filter = await (this.#filter ??= loadPacketFilter());
+    const filter = (this.#filter ??= loadPacketFilter());
     if (this.#clients.has(socket)) return;
     // First wait until the client has acknowledged all replies. Otherwise the kernel would retransmit them, and each
     // retransmission would restart the client's keepalive timer.
@@ -56,7 +56,7 @@ export class Blackhole {
 
   async #readClients(): Promise<void> {
     if (this.#clients.size === 0) return;
-    const filter = await this.#filter!;
+    const filter = this.#filter!;
     const missing = await this.#update(filter, [...this.#clients.keys()]);
     if (missing.length === 0) return;
 
