@@ -6,8 +6,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { codeBlocksOf } from '../house/markdown.ts';
 import { expectSample, findSample } from '../house/samples.ts';
 import { splitTranscript } from '../house/transcripts.ts';
-import { installTools } from '../install/node-tools.ts';
-import { createUser, expectWorking, type, ways } from '../install/ways.ts';
 import { longLimitMs } from '../support/limits.ts';
 import { has } from '../support/missing.ts';
 import { root } from '../support/root.ts';
@@ -42,7 +40,8 @@ beforeAll(async () => {
   const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', home], {
     cwd: root,
   });
-  const [packed] = JSON.parse(stdout) as readonly Packed[];
+  // npm 11 prints an array, and npm 12 an object.
+  const [packed] = Object.values(JSON.parse(stdout) as Record<string, Packed>);
   installed.tarball = join(home, packed!.filename);
   installed.files = packed!.files.map(({ path }) => path);
 });
@@ -80,15 +79,6 @@ describe.runIf(hasRegistry)('the installed package', () => {
     await execa('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', installed.tarball], {
       cwd: home,
     });
-  });
-
-  // `npm run test:install` tries all ways with each Node.js.
-  test('with Node.js 20, a global install fetches its runtime and works', { tags: 'full' }, async () => {
-    const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
-    const user = createUser(tempDir(), tools);
-    const replab = await ways['global-file'](user, { repository: '', tarball: installed.tarball });
-    expect(await expectWorking(user, replab)).toMatch(/^replab needs Node.js 26 .* It fetches node-/);
-    expect((await type(user, 'npm ls --global --all')).stdout).toMatch(/ mysql2@[^]* pg@/);
   });
 
   test('runs the smoke test of the workflow in the README, without a database', async () => {

@@ -23,7 +23,13 @@ function writeNode(dir: string, version: string): string {
 function setUp(versionOnPath: string) {
   const home = tempDir();
   const clone = join(home, 'my replab');
-  for (const path of ['bin', 'package.json', '.config/check-node.sh', '.config/prepare.sh', '.config/setup.sh'])
+  for (const path of [
+    'bin',
+    'package.json',
+    '.config/check-node.sh',
+    '.config/prepare.sh',
+    '.config/setup.sh',
+  ])
     cpSync(join(root, path), join(clone, path), { recursive: true });
   writeScript(join(clone, 'dist/cli.cjs'), 'console.log(process.versions.node, process.argv.slice(2))');
   const node = writeNode(join(home, 'path'), versionOnPath);
@@ -37,15 +43,18 @@ function setUp(versionOnPath: string) {
 const refusalOf = (version: string): string =>
   `replab needs Node.js ${minNodeVersion} or newer, but ${process.execPath} is ${version}.`;
 
-test.for([minNodeVersion, '26.100.0', '100.0.0'])('Node.js %s runs it, also through a link', async (version) => {
-  const { home, replab, run } = setUp(version);
-  symlinkSync(replab, join(home, 'link'));
-  expect(await run([join(home, 'link'), '--', 'a b'])).toMatchObject({
-    exitCode: 0,
-    stdout: `${version} [ '--', 'a b' ]`,
-    stderr: '',
-  });
-});
+test.for([minNodeVersion, '26.100.0', '100.0.0'])(
+  'Node.js %s runs it, also through a link',
+  async (version) => {
+    const { home, replab, run } = setUp(version);
+    symlinkSync(replab, join(home, 'link'));
+    expect(await run([join(home, 'link'), '--', 'a b'])).toMatchObject({
+      exitCode: 0,
+      stdout: `${version} [ '--', 'a b' ]`,
+      stderr: '',
+    });
+  },
+);
 
 test.for(['24.21.0', '26.9.0', '26.15.0'])('each way in refuses Node.js %s', async (version) => {
   const { replab, run } = setUp(version);
@@ -65,17 +74,20 @@ test('REPLAB_NODE serves where the PATH has an old Node.js, or none', async () =
   });
 });
 
-test.for(['missing', 'empty', 'true', 'path'])('a REPLAB_NODE that is no Node.js is refused: %s', async (name) => {
-  const { home, replab, run } = setUp(minNodeVersion);
-  writeFileSync(join(home, 'empty'), '', { mode: 0o755 });
-  writeScript(join(home, 'true'), '');
-  // As in a program under `replab run` that names another Node.js.
-  const env = { REPLAB_NODE: join(home, name), REPLAB_CHECKED_NODE: process.execPath };
-  expect(await run([replab], env)).toMatchObject({
-    exitCode: 7,
-    stderr: `replab needs Node.js, but REPLAB_NODE is ${env.REPLAB_NODE}, which does not run as Node.js.`,
-  });
-});
+test.for(['missing', 'empty', 'true', 'path'])(
+  'a REPLAB_NODE that is no Node.js is refused: %s',
+  async (name) => {
+    const { home, replab, run } = setUp(minNodeVersion);
+    writeFileSync(join(home, 'empty'), '', { mode: 0o755 });
+    writeScript(join(home, 'true'), '');
+    // As in a program under `replab run` that names another Node.js.
+    const env = { REPLAB_NODE: join(home, name), REPLAB_CHECKED_NODE: process.execPath };
+    expect(await run([replab], env)).toMatchObject({
+      exitCode: 7,
+      stderr: `replab needs Node.js, but REPLAB_NODE is ${env.REPLAB_NODE}, which does not run as Node.js.`,
+    });
+  },
+);
 
 test('a Node.js in the node_modules of a clone does not hide that of the user', async () => {
   const { clone, run } = setUp(minNodeVersion);
