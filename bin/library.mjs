@@ -1,5 +1,5 @@
 // `import … from 'replab'`, if this Node.js can run it and it is built.
-import { createRequire } from 'module';
+import { createRequire } from 'node:module';
 import { whyNotBuilt, whyTooOld } from './needs.js';
 
 const refusal = whyTooOld() || whyNotBuilt();

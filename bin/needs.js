@@ -1,5 +1,6 @@
 // What replab needs before it can load: a Node.js that is new enough, and its build.
 // An old Node.js must get as far as the error message, so the files of this folder use no recent syntax.
+// oxlint-disable unicorn/prefer-node-protocol -- Node.js 12, which Ubuntu 22.04 has, lacks the prefix.
 const { existsSync } = require('fs');
 const { dirname } = require('path');
 

@@ -33,8 +33,10 @@ export function loadPacketFilter(): PacketFilter {
     setsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' },
     getsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'pointer'], return: 'i32' },
   }).functions;
-  const set = (socket: Socket, name: keyof typeof options, value: number): void =>
-    void setsockopt(findDescriptor(socket), ...options[name], Int32Array.of(value), 4);
+  const set = (socket: Socket, name: keyof typeof options, value: number): void => {
+    const [level, option] = options[name];
+    setsockopt(findDescriptor(socket), level, option, Int32Array.of(value), 4);
+  };
   return {
     drop(socket) {
       set(socket, 'IP_MINTTL', maxTtl);
@@ -51,7 +53,6 @@ export function loadPacketFilter(): PacketFilter {
 
 /** The module warns that it is experimental while it loads. The load is synchronous, so no other warning is lost. */
 function loadFfi(): typeof Ffi {
-  // oxlint-disable-next-line typescript/unbound-method -- it is only put back.
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {
