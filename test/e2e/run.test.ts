@@ -39,14 +39,14 @@ test('the program keeps the `node` of its project, and its calls of replab use a
   expect(ran).toMatchObject({ exit: 0, stdout: 'v20.1.0\n1\n' });
 });
 
-test('a program keeps its own REPLICA_PORT, but not that of another cluster', async () => {
+test("the cluster's REPLICA_PORT replaces the user's own, unless it has `keep`", async () => {
   const own = shell();
-  const printPort = async (env: Record<string, string>) =>
-    (await own.run([...small, ...script('echo "$REPLICA_PORT"')], { env })).stdout;
-  const outer = { REPLICA_URL: 'redis://127.0.0.1:7', REPLICA_HOST: '127.0.0.1', REPLICA_PORT: '7' };
-  const [kept, replaced] = await Promise.all([printPort({ REPLICA_PORT: '7' }), printPort(outer)]);
-  expect(kept).toBe('7\n');
+  const printPort = async (...flags: string[]) =>
+    (await own.run([...small, ...flags, ...script('echo "$REPLICA_PORT"')], { env: { REPLICA_PORT: '7' } }))
+      .stdout;
+  const [replaced, kept] = await Promise.all([printPort(), printPort('--env', 'REPLICA_PORT=keep')]);
   expect(Number(replaced)).toBeGreaterThan(1023);
+  expect(kept).toBe('7\n');
 });
 
 test('runs go side by side, and a signal ends the program, its children and the cluster', async () => {

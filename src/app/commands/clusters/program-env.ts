@@ -60,10 +60,8 @@ async function listMainVariables(cluster: ClusterConnection): Promise<Variables>
     REPLAB_CLUSTER: cluster.name,
     [cluster.kind.engine.variables.url]: url,
     REPLICA_URL: replicaUrl,
-    ...(!hasOwnReplicaVariables(process.env) && {
-      REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
-      REPLICA_PORT: replicaUrl && splitLogin(replicaUrl).port,
-    }),
+    REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
+    REPLICA_PORT: replicaUrl && splitLogin(replicaUrl).port,
     ...listClientVariables(cluster, url),
   };
 }
@@ -91,11 +89,6 @@ async function findNamedUrl(context: Context, url: NamedUrl): Promise<string> {
     },
   );
   return writeNamedUrl(url, result.text(plain).split('\n'));
-}
-
-/** 0.2.0 passes these two on, so a program may have its own use for them. Those that only repeat REPLICA_URL change with it. */
-function hasOwnReplicaVariables({ REPLICA_HOST, REPLICA_PORT, REPLICA_URL }: NodeJS.ProcessEnv): boolean {
-  return Boolean(REPLICA_HOST || REPLICA_PORT) && !REPLICA_URL?.includes(`${REPLICA_HOST}:${REPLICA_PORT}`);
 }
 
 function listClientVariables({ kind, dir }: ClusterConnection, url: string): Variables | undefined {
