@@ -225,13 +225,6 @@ describe('input that is left out is named', () => {
     ]);
   });
 
-  test('another edition of the book', () => {
-    const text = skeleton.replace('---\n', '---\nddia: { first: 5, second: 6, third: 6 }\n');
-    expect(noteSkippedParts(readLab('one', 'one.md', text))).toEqual([
-      'one.md:2: replab does not read the field ddia.third.',
-    ]);
-  });
-
   test('unknown and repeated fields within an answer', () => {
     const text = readFileSync(join(import.meta.dirname, '../example-course/handed-in/ada.json'), 'utf8');
     const notes: string[] = [];

@@ -10,8 +10,6 @@ export interface Lab {
   /** The value of `--engine`, such as `redis` or `postgres@18`; null if there was none. */
   readonly engine: string | null;
   readonly front: FrontMatter;
-  /** Fields of the front matter that mean nothing. The releases accept them, so they cause only a warning. */
-  readonly unreadFields: readonly { readonly name: string; readonly line: number }[];
   readonly markFlaws: readonly MarkFlaw[];
   readonly sections: readonly Section[];
   readonly tasks: readonly LabTask[];

@@ -2,7 +2,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { within } from '../../../cluster/os/poll.ts';
-import { escapeControls } from '../../../lib/controls.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import {
   findLabFile,
@@ -48,14 +47,11 @@ export function noteHiddenFolder(word: string): readonly string[] {
 }
 
 export function noteSkippedParts(lab: Lab): readonly string[] {
-  const fields = lab.unreadFields.map(
-    ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${escapeControls(name)}.`,
-  );
   const marks = lab.markFlaws.map(({ line, why }) => `${lab.file}:${line}: ${why}`);
   // A script with such a command is refused. A lab of only questions runs no check that could be missed, and may ask about a command.
   const inText = blocksOf(lab).length + lab.tasks.length === 0 ? findCommandsInText(lab.sections) : [];
   const commands = inText.map((line) => `${lab.file}:${line}: ${commandInTextAdvice}`);
-  return [...fields, ...marks, ...commands, ...noteSkippedBlocks(lab)];
+  return [...marks, ...commands, ...noteSkippedBlocks(lab)];
 }
 
 function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {

@@ -5,7 +5,7 @@ import { defaultEngine } from '../../../model/spec.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { nameYamlKey, parseLabYaml } from './lab-syntax.ts';
-import type { FrontMatter, Lab, LabMeasure } from '../lab.ts';
+import type { FrontMatter, LabMeasure } from '../lab.ts';
 import { mistake, type MistakeList } from './mistake.ts';
 import { respellAs } from '../../commands/spellings.ts';
 
@@ -24,7 +24,8 @@ const fields = [
 
 const listWords = [...engineNames, ...modeNames];
 
-export interface Front extends Pick<Lab, 'front' | 'unreadFields'> {
+export interface Front {
+  readonly front: FrontMatter;
   /** False: the file has no front matter, so `front` has the defaults. */
   readonly hasFront: boolean;
   /** The text after the front matter, and the line on which it begins. */
@@ -46,13 +47,13 @@ export function readFront(name: string, source: string, mistakes: MistakeList): 
   const bodyLine = whole.split('\n').length;
 
   const defaults = makeDefaultFront(findTitleLine(body) ?? name);
-  if (match === null) return { front: defaults, unreadFields: [], hasFront: false, body, bodyLine };
+  if (match === null) return { front: defaults, hasFront: false, body, bodyLine };
 
   // Empty lines above the front matter count in the numbers of its lines.
   const yaml = above.replaceAll(/[^\n]/g, '') + inner;
   const reader = mistakes.attempt(() => new FrontReader(yaml, mistakes));
   const front = reader?.read(defaults) ?? defaults;
-  return { front, unreadFields: reader?.unreadFields ?? [], hasFront: true, body, bodyLine };
+  return { front, hasFront: true, body, bodyLine };
 }
 
 function makeDefaultFront(title: string): FrontMatter {
@@ -76,7 +77,6 @@ function findTitleLine(body: string): string | null {
 }
 
 class FrontReader {
-  readonly unreadFields: Lab['unreadFields'][number][] = [];
   private readonly mistakes: MistakeList;
   private readonly yaml: ParsedYaml;
   private readonly root: YAMLMap<Node>;
@@ -152,12 +152,8 @@ class FrontReader {
   private ddia(root: YAMLMap): FrontMatter['ddia'] {
     const node = nodeOf(root, 'ddia');
     if (node === null) return null;
-    for (const { key } of isMap<Node>(node) ? node.items : []) {
-      const name = nameYamlKey(key);
-      if (name !== 'first' && name !== 'second')
-        this.unreadFields.push({ name: `ddia.${name}`, line: this.yaml.lineOf(key) });
-    }
-    const [first, second] = isMap(node) ? [node.get('first'), node.get('second')] : [];
+    const [first, second] =
+      isMap(node) && node.items.length === 2 ? [node.get('first'), node.get('second')] : [];
     if (typeof first === 'number' && typeof second === 'number') return { first, second };
     throw this.wrong(node, '`ddia` names the chapter in both editions: `ddia: { first: 5, second: 6 }`.');
   }

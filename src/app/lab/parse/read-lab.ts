@@ -57,7 +57,7 @@ export function readLab(name: string, file: string, text: string, engine: string
   const source = text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
   const mistakes = new MistakeList(file);
   const head = readFront(name, source, mistakes);
-  const { hasFront, unreadFields, body, bodyLine } = head;
+  const { hasFront, body, bodyLine } = head;
 
   const { engines } = head.front;
   const runsOn = engine !== null && engines.includes(findEngineOf(engine).name) ? engine : engines[0]!;
@@ -76,7 +76,7 @@ export function readLab(name: string, file: string, text: string, engine: string
   const namedEngine = hasFront ? null : findNamedEngine(reader.firstCommand);
   const front = namedEngine === null ? head.front : { ...head.front, engines: [namedEngine] };
 
-  const lab = { name, file, source, engine, front, unreadFields, markFlaws, sections, tasks };
+  const lab = { name, file, source, engine, front, markFlaws, sections, tasks };
   mistakes.draft = lab;
   mistakes.throwIfAny();
   return lab;

@@ -258,6 +258,11 @@ describe('a mistake is told with its line and what was expected:', () => {
       wrong(body, butFront('ddia: { first: 5, second: 6 }', 'ddia: 5')),
     ],
     [
+      'a third edition',
+      '4: `ddia` names the chapter in both',
+      wrong(body, butFront('ddia: { first: 5, second: 6 }', 'ddia: { first: 5, second: 6, third: 7 }')),
+    ],
+    [
       'a mode',
       '4: `modes` has "two"; expected',
       wrong(body, butFront('ddia: { first: 5, second: 6 }', 'modes: [two]')),
