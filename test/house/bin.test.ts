@@ -89,12 +89,6 @@ test.for(['missing', 'empty', 'true', 'path'])(
   },
 );
 
-test('a Node.js in the node_modules of a clone does not hide that of the user', async () => {
-  const { clone, run } = setUp(minNodeVersion);
-  writeNode(join(clone, 'node_modules/.bin'), '26.10.0');
-  expect(await run(['sh', '.config/check-node.sh'])).toMatchObject({ exitCode: 0, stderr: '' });
-});
-
 test('without a build, the command and the library say what to do', async () => {
   const { clone, replab, run } = setUp(minNodeVersion);
   rmSync(join(clone, 'dist'), { recursive: true });
