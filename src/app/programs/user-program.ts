@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { Duplex } from 'node:stream';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { isProgram } from '../../cluster/os/is-program.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
@@ -82,7 +83,7 @@ export function startUserProgram(
   return {
     pid: child.pid ?? 0,
     exit: once(child, 'exit').then(
-      () => child.exitCode ?? 128 + constants.signals[child.signalCode!],
+      () => child.exitCode ?? convertProcessSignalToExitCode(child.signalCode!),
       (error: unknown) =>
         Promise.reject(new ReplabError('no-such-program', { program: words[0]!, detail: messageOf(error) })),
     ),

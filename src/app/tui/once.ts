@@ -12,30 +12,28 @@ import { TrafficReader } from '../observe/motion/seen-traffic.ts';
 
 /** One frame of a view as text, cut to `size`, and without the lines for keys. */
 export async function frameOnce(
-  { cluster, options }: ScreenResult,
+  screen: ScreenResult,
   size: Size,
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): Promise<string> {
-  try {
-    const observation = await observeCluster(cluster, { traffic: new TrafficReader(cluster.dir, 'live') });
-    const { snapshot } = observation;
-    const model = new ScreenModel({
-      kind: cluster.kind,
-      snapshot,
-      view: options.view as ViewName,
-      ascii: options.ascii,
-      called,
-      painter: painterOf(colour),
-      size,
-      nowMs: 0,
-    });
-    model.add(await requestEvents(cluster));
-    if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
-    model.observed(observation);
-    return joinFrame(model);
-  } finally {
-    cluster.close();
-  }
+  using cluster = screen.cluster;
+  const { options } = screen;
+  const observation = await observeCluster(cluster, { traffic: new TrafficReader(cluster.dir, 'live') });
+  const { snapshot } = observation;
+  const model = new ScreenModel({
+    kind: cluster.kind,
+    snapshot,
+    view: options.view as ViewName,
+    ascii: options.ascii,
+    called,
+    painter: painterOf(colour),
+    size,
+    nowMs: 0,
+  });
+  model.add(await requestEvents(cluster));
+  if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
+  model.observed(observation);
+  return joinFrame(model);
 }
 
 /** The same for a time of a recorded run. */

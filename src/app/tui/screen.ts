@@ -21,25 +21,22 @@ import { formatEventNumber } from '../text/event-number.ts';
  * has closed. Gives the terminal back before it returns or throws.
  */
 export async function showScreen(screen: ScreenResult, io: ScreenIo): Promise<string> {
-  const { cluster, options } = screen;
-  try {
-    const snapshot = await cluster.freshSnapshot();
-    const model = new ScreenModel({
-      kind: cluster.kind,
-      snapshot,
-      view: options.view as ViewName,
-      ascii: options.ascii,
-      called: io.called,
-      painter: painterOf(io.colour),
-      size: sizeOf(io.stdout),
-      nowMs: performance.now(),
-      // A user who asks for few frames wants a calm screen.
-      hasMotion: io.hasMotion === true && options.everyMs <= 500,
-    });
-    return await new Screen(screen, io, model, snapshot).show();
-  } finally {
-    cluster.close();
-  }
+  using cluster = screen.cluster;
+  const { options } = screen;
+  const snapshot = await cluster.freshSnapshot();
+  const model = new ScreenModel({
+    kind: cluster.kind,
+    snapshot,
+    view: options.view as ViewName,
+    ascii: options.ascii,
+    called: io.called,
+    painter: painterOf(io.colour),
+    size: sizeOf(io.stdout),
+    nowMs: performance.now(),
+    // A user who asks for few frames wants a calm screen.
+    hasMotion: io.hasMotion === true && options.everyMs <= 500,
+  });
+  return await new Screen(screen, io, model, snapshot).show();
 }
 
 class Screen {

@@ -10,7 +10,7 @@ import type { Attachment } from '../state/attachment.ts';
 import type { ClientKind } from './client-rules.ts';
 
 /** The connection to a running cluster's supervisor, which probes the nodes and reports their status as snapshots. */
-export interface ClusterConnection {
+export interface ClusterConnection extends Disposable {
   readonly name: string;
   readonly spec: ClusterSpec;
   /** The rules of its mode, and the access to its engine. */
@@ -103,5 +103,6 @@ export async function connectCluster(
     freshSnapshot: () => client.request('snapshot', { fresh: true }, withSignal),
     recentSnapshot: () => client.request('snapshot', { fresh: false }, withSignal),
     close: () => client.close(),
+    [Symbol.dispose]: () => client.close(),
   };
 }

@@ -37,5 +37,6 @@ export function clusterAt(
     freshSnapshot: snapshot,
     recentSnapshot: snapshot,
     close: () => {},
+    [Symbol.dispose]: () => {},
   };
 }

@@ -87,20 +87,16 @@ export async function planBaseline(
 
   const make: BaselinePlan['make'] = async (name) => {
     const own = { ...context, cluster: name };
-    const cluster = await openClusterOf(own);
-    try {
-      folders.push(...(await load(cluster)));
-      spool.close();
-      // The command of `--setup` may read from a follower, so the loaded data must be there first.
-      if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
-      const secondStore = await awaitSecond?.();
-      if (setup !== null) await runSetupCommand(own, cluster, setup, options, secondStore);
-      if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
-      await saveBaseline(own, cluster, isResetOften);
-      return await cluster.freshSnapshot();
-    } finally {
-      cluster.close();
-    }
+    using cluster = await openClusterOf(own);
+    folders.push(...(await load(cluster)));
+    spool.close();
+    // The command of `--setup` may read from a follower, so the loaded data must be there first.
+    if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
+    const secondStore = await awaitSecond?.();
+    if (setup !== null) await runSetupCommand(own, cluster, setup, options, secondStore);
+    if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
+    await saveBaseline(own, cluster, isResetOften);
+    return await cluster.freshSnapshot();
   };
   return {
     report: init.length === 0 ? null : { folders, messages, warnings },

@@ -23,13 +23,11 @@ export async function withCluster<T>(
   context: Opener,
   use: (cluster: ClusterConnection) => Promise<T>,
 ): Promise<T> {
-  const cluster = await openClusterOf(context);
+  using cluster = await openClusterOf(context);
   try {
     return await use(cluster);
   } catch (error) {
     throw await explained(error, cluster);
-  } finally {
-    cluster.close();
   }
 }
 

@@ -172,7 +172,7 @@ class ComposeReader {
   }
 
   #load(file: string): readonly Fields[] {
-    if (!this.#documents.has(file)) {
+    return this.#documents.getOrInsertComputed(file, () => {
       const { document, laterDocuments } = readUserYaml('init', file, inputLimits.project, {
         allowsSeveral: true,
       });
@@ -184,9 +184,8 @@ class ComposeReader {
       // The message does not quote the alias, which may be a password that begins with a star.
       const contents = tryOr<unknown>(() => expandAliases(document).toJS(), undefined);
       if (contents === undefined) throw new Error(`${file} has an alias that cannot be resolved`);
-      this.#documents.set(file, asList(contents).map(asFields));
-    }
-    return this.#documents.get(file)!;
+      return asList(contents).map(asFields);
+    });
   }
 }
 

@@ -2,8 +2,9 @@
  * The types and helpers that the layouts of all migration tools share. A *layout* says how a tool such as Flyway or goose
  * would run a folder: which files, in which order, and on how many connections.
  */
-import { closeSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { openFile } from '../../os/open-file.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { headBytes, type LineRules } from './up-part.ts';
 
@@ -77,14 +78,10 @@ export function listFiles(
 /** The ASCII at the start of a file, also of one in UTF-16. It is empty if the file cannot be read. */
 export function readHead(path: string): string {
   if (!tryOr(() => statSync(path).isFile(), false)) return '';
-  const fd = tryOr(() => openSync(path, 'r'), null);
-  if (fd === null) return '';
-  try {
-    const bytes = Buffer.allocUnsafe(headBytes);
-    return bytes.toString('latin1', 0, readSync(fd, bytes)).replaceAll(/[\0\x80-\xFF]/g, '');
-  } finally {
-    closeSync(fd);
-  }
+  using file = tryOr(() => openFile(path, 'r'), null);
+  if (file === null) return '';
+  const bytes = Buffer.allocUnsafe(headBytes);
+  return bytes.toString('latin1', 0, readSync(file.fd, bytes)).replaceAll(/[\0\x80-\xFF]/g, '');
 }
 
 /** replab cannot do what the tool would. The message is a sentence without its full stop. */

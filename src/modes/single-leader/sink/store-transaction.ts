@@ -35,7 +35,7 @@ export class StoreTransaction {
   async ids(collection: string): Promise<readonly string[]> {
     for (const { id, text } of await this.#store.list(collection)) {
       const swap = { collection, id, before: text, after: text };
-      if (!this.#swaps.has(nameOf(swap))) this.#swaps.set(nameOf(swap), swap);
+      this.#swaps.getOrInsert(nameOf(swap), swap);
     }
     const existing = [...this.#swaps.values()].filter(({ after }) => after !== null);
     return existing.filter((swap) => swap.collection === collection).map(({ id }) => id);
