@@ -85,7 +85,7 @@ describe('attaching to a cluster by name', () => {
     const server = await serveControl({ socketPath: socket, token, handlers });
     onTestFinished(() => server.close());
     const { client, ...rest } = await attach(root, 'c1');
-    expect(rest).toEqual({ spec, incarnation: 'now', isOutdated: false, dir: clusterDir(root, 'c1') });
+    expect(rest).toMatchObject({ record: { spec, life: 'now' }, dir: clusterDir(root, 'c1') });
     client.close();
   });
 

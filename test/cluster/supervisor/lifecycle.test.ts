@@ -160,7 +160,7 @@ describe('up and down', () => {
       one.status === 'rejected' ? [(one.reason as { code: string }).code] : [],
     );
     expect(refused).toEqual(['cluster-exists']);
-    expect((await attach(root, 'c1')).spec.name).toBe('c1');
+    expect((await attach(root, 'c1')).record.spec.name).toBe('c1');
     await expect(launch(root, specOf('c1', 1))).rejects.toMatchObject({ code: 'cluster-exists' });
     await takeDownCluster(root, 'c1', { keep: false });
   });

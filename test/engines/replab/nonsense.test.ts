@@ -23,6 +23,7 @@ const init = {
   type: 'init',
   cluster: 't',
   token: 'token-of-the-test',
+  storeOwner: 'owner-of-the-test',
   self: 'n1',
   members: ['n1'],
   disk: 1,

@@ -134,6 +134,7 @@ export async function testCluster(ids: readonly NodeId[], options: ModeOptions =
         type: 'init',
         cluster: 'c1',
         token: 'secret',
+        storeOwner: 'owner-of-the-test',
         self,
         members: ids,
         disk: diskOf(self),

@@ -22,6 +22,7 @@ export function initOf(changes: Partial<NodeInit> = {}): NodeInit {
     type: 'init',
     cluster: 'c1',
     token: 'secret',
+    storeOwner: 'owner-of-the-test',
     self: 'n1',
     members: ['n1'],
     disk: diskOf('n1'),

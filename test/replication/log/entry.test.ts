@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chainOf, entryBytes, seal, showEntry, type EntryBody } from '../../../src/replication/log/entry.ts';
+import { chainOf, entryBytes, seal, type EntryBody } from '../../../src/replication/log/entry.ts';
 import type { Result } from '../../../src/replication/requests/request.ts';
 import { fc } from '../../support/property.ts';
 
@@ -62,12 +62,4 @@ test.for([0, 9, 10, -10, 10.5])('the size of an entry with the time %d is that o
   const writes = [{ client: 'c', seq: 1, result: { kind: 'written' } }] as const;
   const { entry, bytes } = seal(0, { at, wall, writes, body: { kind: 'epochStart' } });
   expect([bytes, entryBytes({ ...entry })]).toEqual([JSON.stringify(entry).length, bytes]);
-});
-
-test('programs see the fields of a write in the entry itself, if it has only one', () => {
-  const write = { client: 'c', seq: 1, result: { kind: 'written' } } as const;
-  const entries = [undefined, [write], [write, write]].map(
-    (writes) => seal(0, { at, wall: 0, writes, body: { kind: 'epochStart' } }).entry,
-  );
-  expect(entries.map((entry) => showEntry(entry).client)).toEqual([undefined, 'c', undefined]);
 });

@@ -59,10 +59,7 @@ export async function startCluster(
   const read = readRecord(dir);
   const kept = read.type === 'record' ? read.record : null;
   // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
-  if (running !== undefined) {
-    if (kept !== null) requireSameVersion(kept);
-    throw refuseRunning(running);
-  }
+  if (running !== undefined) refuseRunning(running, kept);
   const program = chooseProgram(context, options, kept?.spec ?? null);
   const chosen = program === null ? options : { ...options, engine: programEngineName };
   const kind = chooseKind(name, chosen, kept?.spec ?? null);
@@ -217,9 +214,10 @@ async function withSettings(
 }
 
 /** The error names the mode and the engine, because the user may have asked for others. */
-function refuseRunning({ name, spec }: ClusterSummary): ReplabError {
+function refuseRunning({ name, spec }: ClusterSummary, record: ClusterRecord | null): never {
+  if (record !== null) requireSameVersion(record);
   const database = findEngine(spec?.engine ?? '')?.productTitle;
-  return new ReplabError('cluster-exists', {
+  throw new ReplabError('cluster-exists', {
     cluster: name,
     mode: spec?.mode ?? null,
     ...(database && { database }),

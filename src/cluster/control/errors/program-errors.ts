@@ -104,7 +104,7 @@ export const programErrors = {
   'wrong-database': defineError<'advice'>(
     exitCodes.refused,
     'Your program may use your own database instead of the cluster.',
-    (f) => String(f.detail || 'It does not get the address of the cluster.'),
+    (f) => f.detail || 'It does not get the address of the cluster.',
     (f) => f.advice ?? 'Map its variables with --env.',
   ),
 };

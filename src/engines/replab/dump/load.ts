@@ -128,7 +128,7 @@ async function writeBatch(
   } catch (error) {
     if (!hasErrorCode(error, 'sql-error', 'sql-not-allowed', 'sql-time-limit', 'too-large')) throw error;
 
-    const detail = String(error.given.detail ?? error.message).replace(/ \(statement 1\)$/, '');
+    const detail = (error.given.detail ?? error.message).replace(/ \(statement 1\)$/, '');
     if (batch.length === 1)
       throw new (error.code === 'too-large' ? DumpLimitError : DumpError)(batch[0]!.at, detail);
     const half = batch.length >> 1;

@@ -85,7 +85,7 @@ function reasonOf(error: ReplabError): string {
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
   if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
   if (code === 'copying') return 'it has no data until it has copied them from the leader';
-  if (code === 'stopped') return String(facts['detail'] ?? 'halted: it serves no reads');
+  if (code === 'stopped') return facts['detail'] ?? 'halted: it serves no reads';
   return explainUnread(error);
 }
 
