@@ -10,7 +10,7 @@ import { markOf } from '../state/cluster-record.ts';
 import { paths } from '../state/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
-import { storeOwnerOf } from '../../node/process/store-owner.ts';
+import { storeOwnerOf } from './store-owner.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Observer } from '../../replication/status/observer.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
