@@ -69,7 +69,7 @@ function git(cwd: string, ...args: readonly string[]): string {
   return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe' }).trim();
 }
 
-/** Records the interface of this release, and removes that of the release before it. */
+/** Records the interface of this release, and removes those of all others. */
 async function replaceInterface(checkout: string, release: string): Promise<void> {
   const folder = findInterfaceFolder(release);
   const records = {

@@ -15,7 +15,7 @@ import { canOpenDataOf, canUseTwoStores } from './installed.ts';
 import { copyProject, runProgram } from './interface/programs.ts';
 import { listVariants } from './releases.ts';
 import { acceptedName, twoStoresName } from './stored/accepted-results.ts';
-import { answersName, documentsOf, readAnswers, wordsOf } from './stored/answers.ts';
+import { answersName, documentsOf, readAnswers, withTodaysNames, wordsOf } from './stored/answers.ts';
 import { findServer, placeholderDir, unpack } from './stored/archive.ts';
 import { optionsName } from './stored/options-file.ts';
 
@@ -31,7 +31,7 @@ async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: s
   for (const answer of readAnswers(folderOf(release))[recipe]!) {
     const { line } = answer;
     const output = await own.ok(...wordsOf(`${line} --json`, recipe, dir));
-    expect({ line, documents: documentsOf(output) }).toMatchObject(answer);
+    expect({ line, documents: documentsOf(output) }).toMatchObject(withTodaysNames(answer));
   }
 }
 

@@ -15,6 +15,24 @@ export function readAnswers(releaseFolder: string): Readonly<Record<string, read
   return JSON.parse(readFileSync(join(releaseFolder, answersName), 'utf8')) as Record<string, Answer[]>;
 }
 
+/** A record has the JSON names of its release. This gives today's names to the same values. */
+export function withTodaysNames({ line, documents }: Answer): Answer {
+  const rename = (document: Record<string, unknown>): object => {
+    if (line.startsWith('log ') && 'client' in document) {
+      const { client, seq, result, ...entry } = document;
+      return { ...entry, writes: [{ client, seq, result }] };
+    }
+    if (line.startsWith('token show ') && 'counts' in document) {
+      const { leaderReads, followerReads, ...counts } = document['counts'] as Record<string, unknown>;
+      const reads = Object.entries({ leader: leaderReads, follower: followerReads });
+      const readsAt = Object.fromEntries(reads.filter(([, count]) => Number(count) > 0));
+      return { ...document, counts: { readsAt, ...counts } };
+    }
+    return document;
+  };
+  return { line, ...(documents && { documents: (documents as Record<string, unknown>[]).map(rename) }) };
+}
+
 export function documentsOf(stdout: string): readonly unknown[] {
   return stdout
     .split(/^(?=\{)/m)
