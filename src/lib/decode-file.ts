@@ -26,7 +26,7 @@ export function decodeFile(bytes: Uint8Array, options: DecodeOptions = {}): Deco
   return new FileDecoder(bytes, options).decode(bytes, { isLast: true });
 }
 
-/** Decodes one file piece by piece. A piece may end inside a character. */
+/** Decodes one file piece by piece. A piece may end inside a character, but inside a CRLF only with `keepLineEnds`. */
 export class FileDecoder {
   readonly encoding: string;
   readonly #decoder: InstanceType<typeof TextDecoder>;
@@ -47,7 +47,7 @@ export class FileDecoder {
     // UTF-16 without a BOM, and UTF-32, decode without an error, but each ASCII character comes with a NUL.
     // Every format begins with ASCII, so the first two characters show that even where NUL is allowed.
     if (text === null || (allowNul ? text.slice(0, 2) : text).includes('\0'))
-      return { wrong: 'is not valid UTF-8 text. Save it as plain text in UTF-8' };
+      return { wrong: 'is not valid UTF-8 text, or has a NUL byte. Save it as plain text in UTF-8' };
 
     // A tool that converts a file with a BOM, such as iconv, adds a second one.
     if (this.#isFirst) text = text.replace(/^\uFEFF+/, '');

@@ -110,7 +110,7 @@ describe.for(Object.entries(forms))('saved as %s', ([, encode]) => {
 });
 
 describe.for(Object.entries(refusedForms))('saved as %s', ([, encode]) => {
-  const refusal = 'is not valid UTF-8 text. Save it as plain text in UTF-8';
+  const refusal = 'is not valid UTF-8 text, or has a NUL byte. Save it as plain text in UTF-8';
 
   test('a history is refused, although its strings may have NUL', () => {
     expect(decodeFile(encode('{:value "a"}\n'), { allowNul: true })).toEqual({ wrong: refusal });

@@ -152,7 +152,7 @@ test('kept data run their program again, and no child outlives a killed supervis
   await until('the child has ended', () => !isAlive(child));
 });
 
-test('n0 is no name of a built-in node, so a fault on it keeps the exit code of the releases', async () => {
+test('n0 is no name of a built-in node, so a fault on it is a usage error', async () => {
   const own = await cluster('--nodes', '2');
   const { exit, document } = await own.say(['partition', 'n0', '--json']);
   expect([exit, document]).toMatchObject([3, { error: { code: 'bad-fault' } }]);

@@ -23,8 +23,7 @@ const hasRegistry = has('npm-registry', !asked.failed, 'it does not answer `npm 
 /** The package as `npm publish` would publish it. */
 const installed = { tarball: '', files: [] as readonly string[] };
 
-/** With this Node.js first, because the library needs it. */
-const PATH = `${dirname(process.execPath)}:${process.env['PATH']}`;
+const { PATH } = process.env;
 
 interface Packed {
   readonly filename: string;

@@ -48,7 +48,7 @@ describe.for(Object.entries(accepted))('in %s', ([, encode]) => {
 describe.for(Object.entries(refused))('in %s', ([, encode]) => {
   const refusalOf = (name: string) => ({
     exit: 3,
-    stderr: expect.stringMatching(`${name}[^]*is not valid UTF-8 text.\\s+Save it as plain text in UTF-8`),
+    stderr: expect.stringMatching(`${name}[^]*is not valid UTF-8 text[^]*Save it as plain text in UTF-8`),
   });
 
   test('a script is refused', async () => {

@@ -214,7 +214,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   faults: { from: ['model', 'replication', 'lib'], pure: true },
   model: { from: ['replication', 'lib'], pure: true },
   replication: { from: ['lib'], packages: ['yjs'], pure: true },
-  lib: { from: [], packages: ['get-east-asian-width'], pure: true },
+  lib: { from: [], packages: ['@exodus/bytes/encoding-lite.js', 'get-east-asian-width'], pure: true },
 };
 
 /** Path from the repository's root, as in `src/lib/rng.ts`, and the text. */

@@ -101,11 +101,9 @@ describe('converged', () => {
     expect(condition(sample())).toBeNull();
   });
 
-  test('waits for a halted node, also if the supervisor does not name it', () => {
+  test('waits for a halted node', () => {
     const snapshot = withN3(node('n3', { replicas: [at(9, { stopped: 'has halted' })] }));
-    const { differenceAt: _, ...shard } = snapshot.health.shards[0]!;
-    const older = { ...snapshot, health: { ...snapshot.health, shards: [shard] } };
-    expect(conditions.converged.create([], kindOf())(older)?.node).toBe('n3');
+    expect(conditions.converged.create([], kindOf())(snapshot)?.node).toBe('n3');
   });
 
   test('a round that moved on begins anew', () => {

@@ -80,7 +80,7 @@ function adviseForLayout(
   location: DumpLocation,
   dependsOnEngine: boolean,
 ): string | undefined {
-  // Numbered files that have run as plain scripts would run get the advice for any script.
+  // If numbers and names give the same order, the folder may be plain scripts, and gets their advice.
   if (layout === undefined || (layout.isGuess === true && layout.mayGoByName !== true)) return undefined;
   const forCause = adviseForCause(kind, layout, location, dependsOnEngine);
   return `${forCause} To choose the files and their order yourself, give --init once for each file.`;

@@ -115,21 +115,17 @@ async function changeDownloads<T>(
     if (round === 2) progress('waiting for another `replab engines install`');
     return lockFile(join(root, 'lock'));
   };
-  const lock = (await pollUntil(tryLock, { pauseMs: 100, signal }))!;
+  using _lock = (await pollUntil(tryLock, { pauseMs: 100, signal }))!;
   const removeLeftovers = (): void => {
     const linked = new Set(listDownloads(null, env).map(({ dir }) => dir));
     for (const name of readdirSync(builds))
       if (!linked.has(join(builds, name))) removeTree(join(builds, name));
   };
+  mkdirSync(builds, { recursive: true });
+  removeLeftovers();
   try {
-    mkdirSync(builds, { recursive: true });
-    removeLeftovers();
-    try {
-      return await change(builds);
-    } finally {
-      removeLeftovers();
-    }
+    return await change(builds);
   } finally {
-    lock.release();
+    removeLeftovers();
   }
 }

@@ -46,7 +46,7 @@ export class TrafficFollower {
   #wholeFromUs = 0;
   #fullLinks: ReadonlySet<string> = new Set();
 
-  /** Null for a cluster of a release without recordings. One poll reads at most `maxBytes`, and skips older records. */
+  /** Null if the cluster's record cannot be read. One poll reads at most `maxBytes`, and skips older records. */
   static open(dir: string, maxBytes: number): TrafficFollower | null {
     const read = readRecord(dir);
     if (read.type !== 'record' || read.record.recording === undefined) return null;

@@ -87,22 +87,10 @@ export const paths = {
 /** Creates a directory, and its parents, that only this user may enter. */
 export function makePrivateDir(path: string): void {
   try {
-    makeDirs(path);
+    mkdirSync(path, { recursive: true, mode: 0o700 });
     chmodSync(path, 0o700);
   } catch (error) {
     throw stateFileError(path, error);
-  }
-}
-
-/** Not `recursive`: Node.js 26.0 hangs if the parent exists and refuses with ENOENT, as /proc does. */
-function makeDirs(path: string): void {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return;
-  if (!existsSync(dirname(path))) makeDirs(dirname(path));
-  try {
-    mkdirSync(path, { mode: 0o700 });
-  } catch (error) {
-    // Another process may have created it meanwhile.
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw error;
   }
 }
 

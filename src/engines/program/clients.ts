@@ -58,8 +58,7 @@ export class ProgramClients {
     const { client } = request;
     client.lastId += 1;
     const id = client.lastId;
-    const requests = this.#open.get(client.name) ?? new Map<unknown, OpenRequest>();
-    this.#open.set(client.name, requests.set(id, request));
+    this.#open.getOrInsertComputed(client.name, () => new Map()).set(id, request);
     const { token } = client;
     const body = { ...request.body, ...(token !== undefined && { token }), msg_id: id };
     return { body, close: () => this.#close(client.name, id) };

@@ -52,8 +52,7 @@ export class ProgramNetwork {
   }
 
   totalsOf(node: NodeId): NodeTotals {
-    if (!this.#totals.has(node)) this.#totals.set(node, { boots: 0, sent: 0, sentToServices: 0 });
-    return this.#totals.get(node)!;
+    return this.#totals.getOrInsert(node, { boots: 0, sent: 0, sentToServices: 0 });
   }
 
   /** Maelstrom numbers all messages in the field `id`, and some programs require it. */

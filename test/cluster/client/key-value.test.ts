@@ -157,7 +157,7 @@ describe('writes', () => {
     const keys = client({ n1: n1.clientPort, n2: n2.clientPort }, 'n2');
     await expect(keys.write(put, { at: 'n1', withinMs: 2000 })).rejects.toMatchObject({
       code: 'not-leader',
-      facts: { node: 'n1', writer: 'n2', leader: 'n2' },
+      facts: { node: 'n1', writer: 'n2' },
     });
     expect(n2.asked).toHaveLength(0);
   });

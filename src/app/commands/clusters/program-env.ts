@@ -39,7 +39,7 @@ export async function buildProgramEnv(
 
 async function findUrls(
   cluster: ClusterConnection,
-): Promise<{ readonly url: string; readonly replicaUrl: string | null }> {
+): Promise<{ readonly url: string; readonly replicaUrl: string }> {
   const { nodes, addresses, replicaAddresses } = await cluster.recentSnapshot();
   const { access } = cluster.kind;
   // With several shards, this is the address of the first.
@@ -48,10 +48,7 @@ async function findUrls(
       node: nodes[0]!.id,
       address: all.find(({ region }) => region === null)!.address,
     }).url;
-  return {
-    url: reveal(addresses),
-    replicaUrl: replicaAddresses === undefined ? null : reveal(replicaAddresses),
-  };
+  return { url: reveal(addresses), replicaUrl: reveal(replicaAddresses!) };
 }
 
 async function listMainVariables(cluster: ClusterConnection): Promise<Variables> {
@@ -60,8 +57,8 @@ async function listMainVariables(cluster: ClusterConnection): Promise<Variables>
     REPLAB_CLUSTER: cluster.name,
     [cluster.kind.engine.variables.url]: url,
     REPLICA_URL: replicaUrl,
-    REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
-    REPLICA_PORT: replicaUrl && splitLogin(replicaUrl).port,
+    REPLICA_HOST: splitLogin(replicaUrl).host,
+    REPLICA_PORT: splitLogin(replicaUrl).port,
     ...listClientVariables(cluster, url),
   };
 }

@@ -27,7 +27,7 @@ export function checkWhole(sections: readonly Section[], hasFront: boolean, mist
   if (first !== undefined && first.words[0] !== 'up' && !mistakes.hasAnyIn(bodyLine, first.line))
     mistakes.add(first.line, 'The first command of a lab is `up`: it runs on a cluster of its own.');
 
-  // The manual exempts a lab with `weak` and `fix`: its text may show any command, and `checkMarks` demands a check that runs.
+  // A lab with `weak` and `fix` may show any command in its text, because `checkMarks` demands a check that runs.
   const hasMarks = blocks.some(({ block }) => block.mark !== 'set-up');
   if (first !== undefined && !hasMarks)
     for (const line of findCommandsInText(sections)) mistakes.add(line, commandInTextAdvice);

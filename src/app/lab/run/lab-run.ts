@@ -364,8 +364,8 @@ export class LabRun {
 
   async #ask<T>(name: string, ask: (cluster: ClusterConnection) => Promise<T>): Promise<T | null> {
     try {
-      const cluster = await openCluster({ name, root: this.runDir.root });
-      return await ask(cluster).finally(() => cluster.close());
+      using cluster = await openCluster({ name, root: this.runDir.root });
+      return await ask(cluster);
     } catch (error) {
       if (error instanceof ReplabError) return null;
       throw error;

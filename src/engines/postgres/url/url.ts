@@ -73,7 +73,7 @@ function listHosts({ host, hostaddr, port }: PgParameters) {
   });
 }
 
-/** The default of psql is the name of the account. For compatibility, `attach` tries `postgres` first. */
+/** The default of psql is the name of the account. `attach` tries `postgres` first, which may read the replication status. */
 function listUsers({ user }: PgParameters, { command }: UrlContext): readonly string[] {
   if (user) return [user.value];
   // In a container, the account may have no name.

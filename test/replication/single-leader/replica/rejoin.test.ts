@@ -24,10 +24,10 @@ test('a former leader undoes the entries that the next one lacks, and reports ea
   cluster.set({ sync: 'all' });
   rejoin(cluster);
   expect(cluster.events('discarded', 'rewound')).toEqual([
-    '100 n1 discarded at=1@n1/4 by=alice#7 key=x entry=null acknowledged=true client=alice seq=7',
-    '100 n1 discarded at=1@n1/5 by=null key=y entry=null acknowledged=true client=null seq=null',
-    '100 n1 discarded at=1@n1/6 by=null key=x,y entry=null acknowledged=true client=null seq=null',
-    '100 n1 discarded at=1@n1/7 by=null key=null entry=config acknowledged=false client=null seq=null',
+    '100 n1 discarded at=1@n1/4 by=alice#7 key=x entry=null acknowledged=true',
+    '100 n1 discarded at=1@n1/5 by=null key=y entry=null acknowledged=true',
+    '100 n1 discarded at=1@n1/6 by=null key=x,y entry=null acknowledged=true',
+    '100 n1 discarded at=1@n1/7 by=null key=null entry=config acknowledged=false',
     '100 n1 rewound to=1@n1/3 entries=4',
   ]);
   expect(cluster.status('n1')).toMatchObject({
@@ -201,7 +201,7 @@ test('a write without old values leaves by a snapshot, and is listed', () => {
   rejoin(cluster);
   expect(cluster.events('snapshot-taken', 'discarded', 'rewound')).toEqual([
     '100 n2 snapshot-taken for=n1 at=2@n2/4 keys=1 why=it cannot undo the entries that the leader lacks locking=false',
-    '100 n1 discarded at=1@n1/4 by=null key=x entry=null acknowledged=true client=null seq=null',
+    '100 n1 discarded at=1@n1/4 by=null key=x entry=null acknowledged=true',
   ]);
   expect(cluster.request('n1', get())()).toMatchObject({ result: { value: 'kept' } });
 });
