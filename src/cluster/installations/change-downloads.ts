@@ -115,17 +115,21 @@ async function changeDownloads<T>(
     if (round === 2) progress('waiting for another `replab engines install`');
     return lockFile(join(root, 'lock'));
   };
-  using _lock = (await pollUntil(tryLock, { pauseMs: 100, signal }))!;
+  const lock = (await pollUntil(tryLock, { pauseMs: 100, signal }))!;
   const removeLeftovers = (): void => {
     const linked = new Set(listDownloads(null, env).map(({ dir }) => dir));
     for (const name of readdirSync(builds))
       if (!linked.has(join(builds, name))) removeTree(join(builds, name));
   };
-  mkdirSync(builds, { recursive: true });
-  removeLeftovers();
   try {
-    return await change(builds);
-  } finally {
+    mkdirSync(builds, { recursive: true });
     removeLeftovers();
+    try {
+      return await change(builds);
+    } finally {
+      removeLeftovers();
+    }
+  } finally {
+    lock.release();
   }
 }
