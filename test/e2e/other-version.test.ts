@@ -16,7 +16,7 @@ test('a cluster that another version has started refuses all but down, and the t
     const recording = version === '0.1.0' ? undefined : { ...record.recording, version };
     writeFileSync(join(clusterDirIn(env, 'c1'), 'cluster.json'), JSON.stringify({ ...record, recording }));
 
-    for (const line of ['put x 2', 'status', 'kill n1', 'reset', 'up -c c1']) {
+    for (const line of ['put x 2', 'status', 'kill n1', 'reset', 'expect-exit 8 put x 2', 'up -c c1']) {
       const { exit, stderr } = await say(line.split(' '));
       expect(exit, line).toBe(8);
       expect(stderr, line).toContain(`runs replab ${version}, and this is ${packageJson.version}`);

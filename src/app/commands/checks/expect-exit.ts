@@ -1,5 +1,6 @@
-import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { errorFromWire, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import type { Facts } from '../../../cluster/control/message.ts';
 import { tooDeep } from '../../../cluster/user-files/read.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
@@ -42,6 +43,7 @@ export const expectExitCommand = defineCommand({
       throw tooDeep('expect-exit', { what: 'A command', depth });
     const invoked = await context.invoke(command);
     context.signal.throwIfAborted();
+    rethrowOtherVersion(invoked);
     const held = codes.includes(invoked.exit);
     return {
       kind: 'document',
@@ -63,6 +65,12 @@ export const expectExitCommand = defineCommand({
     };
   },
 });
+
+/** `runs-older` exits with 8, as a rejected write does. But the command was not tried, so it cannot meet an expectation. */
+function rethrowOtherVersion({ document }: Invoked): void {
+  const { error } = (document ?? {}) as { readonly error?: { readonly code: string; readonly facts: Facts } };
+  if (error?.code === 'runs-older') throw errorFromWire(error.code, error.facts);
+}
 
 function outputIn(style: Style, invoked: Invoked): Pick<Invoked, 'out' | 'err'> {
   return isBrief(style) ? (invoked.brief ?? invoked) : invoked;
