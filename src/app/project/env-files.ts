@@ -16,7 +16,9 @@ export interface ProjectVariable {
 
 /** `.env`, `.env.local`, `app.env`, or a file in `.envs/`. */
 const envFile = /(?:^|\/)(?:\.env(?:[._-][^/]+)?|[^/]+\.env|\.envs\/.*[^/])$/;
-/** A template for such a file, which no program loads: `.env.example`, `env-example` or `sample.env`. */
+/** An editor's swap file or an encrypted copy, such as `.env.swp` or `.env.production.gpg`. It is no text, and no program loads it. */
+const binaryCopy = /\.(?:sw[a-p]|un~|gpg|pgp|enc|encrypted|age)$/;
+/** A template for a `.env` file, which no program loads: `.env.example`, `env-example` or `sample.env`. */
 const exampleFile =
   /^(?=(?:.*\W)?env\b)(?:.*\W)?(?:example|sample|template|dist)\b(?!.*\.(?:[cm]?[jt]s|md)$)/;
 
@@ -35,7 +37,7 @@ export function listEnvFiles(
   const paths = [
     ...listProjectPaths(directory, isProject || own !== undefined ? projectDepth : 0),
     ...parents.flatMap((parent) => listProjectPaths(parent, 0)),
-  ];
+  ].filter((path) => !binaryCopy.test(path));
   const isExample = (path: string): boolean => !path.endsWith('/') && exampleFile.test(basename(path));
   const loaded = paths.filter((path) => envFile.test(path) && !isExample(path));
   return { loaded, examples: paths.filter(isExample) };

@@ -35,6 +35,10 @@ test.for([
   expect(judge(command, { [name]: 'A\0=\x001\0' })).toBe('refused');
 });
 
+test.for(['.env.swp', '.env.gpg', '.env.production.enc'])('%s is no file of variables', (name) => {
+  expect(judge('jest', { [name]: '\0\0' })).toBe('safe');
+});
+
 const loaderScripts = withScripts({
   'db:up': 'env-cmd knex',
   postlint: 'npm run db:up',
