@@ -12,7 +12,6 @@ import { asNote, asWarning, type InitMessage } from './message.ts';
 import {
   hasUpperExtension,
   listFiles,
-  mayBeDownMigration,
   sqlName,
   sureDownName,
   type MigrationLayout,
@@ -67,8 +66,6 @@ export function describeLayout(
     isGuess === true
       ? `${path} has numbered files, which is the layout of ${tool}, so replab applies ${files} in the order of their numbers. ${versions}`
       : `${path} has the layout of ${tool}, so replab applies ${files} in the tool's order, and no down part. ${versions}`;
-  // A file with a number of its own is a step of the sequence, whatever its name. But only a tool would make that certain.
-  const mayBeDown = isGuess === true ? applied.filter(mayBeDownMigration) : [];
   return [
     asNote(layout),
     ...(named.length === 0 ? [] : [asNote(`--init leaves out ${joinWithAnd(named)}.`)]),
@@ -81,11 +78,6 @@ export function describeLayout(
     ...unsupported.map((name) =>
       asWarning(
         `--init skips ${join(path, name)}, which only its tool can run. If the data need it, ${adviseTool(tool, sql)}.`,
-      ),
-    ),
-    ...mayBeDown.map((name) =>
-      asWarning(
-        `--init runs ${join(path, name)}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`,
       ),
     ),
     ...warnings.map(asWarning),

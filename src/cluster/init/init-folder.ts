@@ -98,7 +98,7 @@ function listScripts(path: string, names: readonly string[]): InitFiles['session
   const down = scripts.find(mayBeDownMigration);
   if (down !== undefined)
     throw refuse(
-      `${join(path, down)} looks like a down migration, but ${path} has no layout that replab knows. Name the files to load with one --init each, or run your migrations with --setup.`,
+      `${join(path, down)} looks like a down migration, and replab cannot tell whether it should run. Move or rename it, name the files to load with one --init each, or run your migrations with --setup.`,
     );
   return scripts.map((name) => [{ name }]);
 }

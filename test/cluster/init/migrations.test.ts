@@ -113,9 +113,14 @@ test.for<readonly [string, Files]>([
   ['migrations/postgres', []],
   ['db', [['Cargo.toml', '[dependencies]\nsqlx = "0.8"']]],
 ])('with a sign of sqlx, the numbers overrule the names: %s', ([folder, more]) => {
-  const { report, layout } = list([`${folder}/10_b.sql`, `${folder}/2_cool_down.sql`, ...more], folder);
-  expect(report).toMatchObject({ tool: 'sqlx', applied: ['2_cool_down.sql', '10_b.sql'] });
+  const { report, layout } = list([`${folder}/10_b.sql`, `${folder}/2_a.sql`, ...more], folder);
+  expect(report).toMatchObject({ tool: 'sqlx', applied: ['2_a.sql', '10_b.sql'] });
   expect(layout!.mayGoByName).toBe(more.length === 0);
+});
+
+test('a migration of sqlx runs whatever its name', () => {
+  const { report } = list(['db/1_cool_down.sql', ['Cargo.toml', '[dependencies]\nsqlx = "0.8"']], 'db');
+  expect(report).toMatchObject({ applied: ['1_cool_down.sql'] });
 });
 
 test.for<readonly [Files, string]>([
@@ -129,6 +134,7 @@ test.for<readonly [Files, string]>([
   [[['meta/_journal.json', '{']], '_journal.json is no JSON'],
   [['001.do.sql', '001.undo.sql'], '001.undo.sql looks like a down migration'],
   [['schema.sql', 'rollback.SQL'], 'rollback.SQL looks like a down migration'],
+  [['01_schema.sql', '99_rollback.sql'], '99_rollback.sql looks like a down migration'],
   [['schema.sql', 'U1__a.sql'], 'U1__a.sql looks like a down migration'],
   [['schema.prisma', 'migrations/1_a/migration.sql'], 'migrations has some'],
 ])('what replab cannot honour is refused by name: %j', ([files, refusal]) => {
@@ -136,7 +142,6 @@ test.for<readonly [Files, string]>([
 });
 
 test('a folder that may not load as its tool would gets a warning', () => {
-  expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/m);
   expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
   expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
   expect(list(['seed.sql', 'migrations/1_a.sql']).said).toMatch(/ --init \S+\/migrations`\.$/);

@@ -17,6 +17,7 @@ import {
   lowerSqlName,
   padNumber,
   readHead,
+  mayBeDownMigration,
   MigrationRefusal,
   sortByVersion,
   sqlName,
@@ -140,6 +141,8 @@ const findSqlx: FindLayout = (folder, top) => {
   const candidates = top.filter((name) => !hasCargo || !hasUpperExtension(name));
   const sql = candidates.filter((name) => sqlName.test(name));
   if (sql.length === 0 || !isAllNumbered(candidates)) return null;
+  // sqlx would run `99_rollback.sql`, but among plain scripts it may undo the others. `listScripts` refuses those.
+  if (!hasCargo && sql.some(mayBeDownMigration)) return null;
   const steps = sortByNumber(folder, 'sqlx', sql);
   const mayGoByName = !hasCargo && steps.some(({ name }, i) => name !== sql[i]);
   if (mayGoByName && !isNamedForSqlx(resolve(folder))) return null;
