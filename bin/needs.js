@@ -11,11 +11,11 @@ function toNumber(version) {
   return version.split('.').reduce((number, part) => number * 1000 + Number.parseInt(part, 10), 0);
 }
 
-/** An error message; null if this Node.js is new enough. */
-function whyTooOld() {
+/** An error message, which ends with `advice`; null if this Node.js is new enough. */
+function whyTooOld(advice = '') {
   const running = process.versions.node;
   if (toNumber(running) >= toNumber(minNodeVersion)) return null;
-  return `replab needs Node.js ${minNodeVersion} or newer, but ${process.execPath} is ${running}.`;
+  return `replab needs Node.js ${minNodeVersion} or newer, but ${process.execPath} is ${running}${advice}.`;
 }
 
 /** An error message; null if replab is built. Only a clone has the source to build it from. */

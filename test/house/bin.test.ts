@@ -58,7 +58,16 @@ test.for([minNodeVersion, '26.100.0', '100.0.0'])(
 
 test.for(['24.21.0', '26.9.0', '26.15.0'])('each way in refuses Node.js %s', async (version) => {
   const { replab, run } = setUp(version);
-  for (const words of [[replab], ['sh', '.config/setup.sh'], ['sh', '.config/prepare.sh']])
+  const advice = ': install a newer one, and put it on the PATH or set REPLAB_NODE to it.';
+  expect(await run([replab])).toMatchObject({
+    exitCode: 7,
+    stdout: '',
+    stderr: refusalOf(version).slice(0, -1) + advice,
+  });
+  for (const words of [
+    ['sh', '.config/setup.sh'],
+    ['sh', '.config/prepare.sh'],
+  ])
     expect(await run(words)).toMatchObject({ exitCode: 7, stdout: '', stderr: refusalOf(version) });
   expect((await run(['node', 'bin/library.mjs'])).stderr).toContain(`Error: ${refusalOf(version)}`);
 });

@@ -106,7 +106,7 @@ async function addToProject(user: User, source: string): Promise<string> {
 
 /** The user's Node.js is too old. Each way in must say so, and the command must work with `newNode`. */
 export async function expectRefusal(user: User, sources: Sources, newNode: string): Promise<void> {
-  const stderr = /^(?:Error: )?replab needs Node.js \S+ or newer, but \S+ is [\d.]+$/m;
+  const stderr = /^(?:Error: )?replab needs Node.js \S+ or newer, but \S+ is [\d.]+(?:: .+)?$/m;
   const replab = await ways['global-file'](user, sources);
   await assert.rejects(type(user, `${replab} up`), { exitCode: 7, stderr });
   const load = `cd global/lib && node --input-type=module -e "import 'replab'"`;
