@@ -88,7 +88,7 @@ export function findHazards(launch: Launch): readonly Hazard[] {
     ...findOwnAddresses(launch, steps),
     ...findOtherDrivers(launch, seen),
   ];
-  const advice = 'If your program does not load the file, you can also move it out of the project.';
+  const advice = 'Correct that file, or move it out of the project.';
   return [...Array.from(unreadable, (detail) => ({ detail, advice, isCertain: true })), ...hazards];
 }
 

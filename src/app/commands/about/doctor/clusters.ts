@@ -42,7 +42,7 @@ function runningFinding({ name, state, spec, dir }: ClusterSummary): MachineFind
   const otherVersion = record && findOtherVersion(record);
   if (otherVersion !== null)
     return {
-      level: 'running',
+      level: 'trouble',
       what: `${name} runs replab ${otherVersion}, so this version can only take it down.`,
       fix: `\`replab down --keep -c ${name}\`, then \`replab up -c ${name}\` starts it again with its data.`,
       up: name,
