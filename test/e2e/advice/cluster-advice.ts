@@ -106,10 +106,7 @@ export const clusterAdvice: Readonly<
     { before: ['isolate n2'], line: 'heal f99', then: ['status', 'wait caught-up'] },
     { line: 'heal f99', then: ['status'] },
   ],
-  'cluster-exists': [
-    { up: oneNode, line: 'up', then: [undefined, 'status -c c1-2'] },
-    { up: oneNode, before: ageRecord, line: 'up', then: ['status'] },
-  ],
+  'cluster-exists': [{ up: oneNode, line: 'up', then: [undefined, 'status -c c1-2'] }],
   'kept-differs': [
     { up: oneNode, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
   ],
@@ -157,7 +154,10 @@ export const clusterAdvice: Readonly<
   'state-foreign': { forPeople: 'files that are not ours' },
   'disk-full': { forPeople: 'which files to remove' },
   'state-older': [{ up: oneNode, before: ageStore, line: 'up' }],
-  'runs-older': [{ up: oneNode, before: ageRecord, line: 'status' }],
+  'runs-older': [
+    { up: oneNode, before: ageRecord, line: 'status' },
+    { up: oneNode, before: ageRecord, line: 'up', then: ['status'] },
+  ],
   'state-newer': { forPeople: 'which version to install' },
   'not-written': { forPeople: 'which files to remove' },
   'not-saved': { notMade: 'a disk that fails between a command and its end' },

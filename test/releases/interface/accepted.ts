@@ -46,6 +46,14 @@ export const accepted: readonly Accepted[] = [
     why: 'Only the type allowed these. replab always gives a text.',
   },
   {
+    difference: /^commands: replab drill \.--engine: no longer ('couchdb[@\d.]*'\|?)+$/,
+    why: 'Only completion offered it. A drill has always refused an engine without a single leader.',
+  },
+  {
+    difference: /^declared: error init-failed \.(cluster|log|node|shard): gone$/,
+    why: 'Only the type had these, where a second attempt of `--init` copied the facts of the first.',
+  },
+  {
     difference: /^library: value Cluster \.up\(0\)\.\*\[\]: now required$/,
     why: 'The record reads the last overload. `fixtures/released.mts` shows that the same calls compile.',
   },
