@@ -78,7 +78,9 @@ test.runIf(await canUseTwoStores()).for(listVariants(optionsName))(
   async ([, text]) => {
     const cwd = copyProject('init', tempDir());
     writeFileSync(join(cwd, optionsName), text);
-    expect(await runProgram(root, cwd, 'run --nodes 1')).toMatchObject({
+    // The `init` of 0.6.0 writes `test` as a comment, because it cannot tell what the script runs.
+    const command = /^test:/m.test(text) ? '' : ' -- sh check.sh';
+    expect(await runProgram(root, cwd, `run --nodes 1${command}`)).toMatchObject({
       exitCode: 0,
       printed: { commandExit: 0, second: { store: 'redis' } },
     });
