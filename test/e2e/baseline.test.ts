@@ -31,7 +31,7 @@ describe('the baseline', () => {
     expect((await run(['up', ...flags])).stderr).toContain('skips --init');
     expect(await json('sql', '.tables')).toMatchObject({ rows: [{ name: 'kv' }] });
     await ok('set', 'address=silent');
-    expect(await json('reset')).toMatchObject({ baseline: true, leaders: [{ node: 'n1' }] });
+    expect(await json('reset')).toMatchObject({ baseline: true, led: [{ node: 'n1' }] });
     expect(await valueOf(replab, 'sql', 'select id from t', '--read', 'n2')).toBe(7);
     expect(await json('status')).toMatchObject({ options: { sync: 'none' }, addressBehaviour: 'close' });
   });
