@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import type { EngineAccess } from '../../cluster/client/engine-access.ts';
+import type { KnownValues } from '../../cluster/client/engine-access.ts';
 import {
   isDone,
   siblingsIn,
@@ -53,8 +53,9 @@ export async function readNodeValues(
   { reason, searches, signal }: ValueSearch,
 ): Promise<readonly SeenKey[]> {
   const { kind, spec, attached } = cluster;
-  if (kind.access.readKnown !== undefined)
-    return await readKnownValues(snapshot, kind.access.readKnown, wanted, reason);
+  const { readKnown } = kind.access;
+  if (readKnown !== undefined)
+    return await readKnownValues(snapshot, (view) => readKnown(cluster, view), wanted, reason);
   const readers = listReadable(snapshot).map((view) => new ValueReader(cluster, view));
   const close = (): void => readers.forEach((reader) => reader.close());
   const findHomes = (key: string): readonly NodeId[] | undefined =>
@@ -98,7 +99,7 @@ export async function readNodeValues(
 /** Sends no read to any node. */
 async function readKnownValues(
   snapshot: Snapshot,
-  readKnown: NonNullable<EngineAccess['readKnown']>,
+  readKnown: (view: NodeView) => Promise<KnownValues | null>,
   wanted: readonly string[],
   reason: SeenKey['reason'],
 ): Promise<readonly SeenKey[]> {
@@ -135,9 +136,10 @@ async function readKnownValues(
 async function readDetails(
   seen: SeenKey,
   readers: readonly ValueReader[],
-  { kind }: ClusterConnection,
+  cluster: ClusterConnection,
   snapshot: Snapshot,
 ): Promise<readonly SeenKey[]> {
+  const { kind } = cluster;
   const copies = Object.entries(seen.copies);
   if (
     kind.descriptor.accepted.operations.includes('query') &&
@@ -149,7 +151,8 @@ async function readDetails(
     const cells = listTableCells(tables);
     if (cells.length > 0) return cells;
   }
-  const stamps = (await kind.rules.readTimestamps?.(snapshot, listReadable(snapshot), seen.key)) ?? [];
+  const stamps =
+    (await kind.rules.readTimestamps?.(snapshot, cluster, listReadable(snapshot), seen.key)) ?? [];
   const stamped = copies.map(([id, copy]) => {
     // The value may have changed between the two reads.
     const own = stamps.find(

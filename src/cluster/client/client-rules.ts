@@ -84,6 +84,7 @@ export interface ClientRules {
   /** The write that each of these nodes shows for a key. Empty unless timestamps explain which write stays. */
   readTimestamps?(
     snapshot: Snapshot,
+    cluster: ClusterConnection,
     nodes: readonly NodeView[],
     key: string,
   ): Promise<readonly StampedValue[]>;

@@ -9,9 +9,14 @@ import { stateRoot } from '../state/state-dir.ts';
 import type { Attachment } from '../state/attachment.ts';
 import type { ClientKind } from './client-rules.ts';
 
-/** The connection to a running cluster's supervisor, which probes the nodes and reports their status as snapshots. */
-export interface ClusterConnection extends Disposable {
+/** What a client needs to reach the nodes of a cluster that replab has started. No output may show the password. */
+export interface ClusterLogin {
   readonly name: string;
+  readonly password: string;
+}
+
+/** The connection to a running cluster's supervisor, which probes the nodes and reports their status as snapshots. */
+export interface ClusterConnection extends ClusterLogin, Disposable {
   readonly spec: ClusterSpec;
   /** The rules of its mode, and the access to its engine. */
   readonly kind: ClientKind;
@@ -67,7 +72,7 @@ export async function connectCluster(
   { name, signal, progress, warn, root = stateRoot(), withinMs }: OpenOptions,
   loadKind: (spec: ClusterSpec) => Promise<ClientKind>,
 ): Promise<ClusterConnection> {
-  const { client, record, dir } = await attach(
+  const { client, record, dir, password } = await attach(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs ?? helloMs),
@@ -86,6 +91,7 @@ export async function connectCluster(
   const withSignal = signal === undefined ? {} : { signal };
   return {
     name: spec.name,
+    password,
     spec,
     kind,
     dir,

@@ -23,13 +23,13 @@ export interface EngineAccess {
   /** The connection opens with its first operation. */
   connect(cluster: ClusterConnection, target: ClientTarget): NodeConnection;
   /** For a user's own nodes, which speak the JSON protocol of the Maelstrom test bench. */
-  openMessenger?(target: ClientTarget): Messenger;
+  openMessenger?(cluster: ClusterConnection, target: ClientTarget): Messenger;
   /** Reads the log of a node. Rejects with `unsupported` if the engine cannot show it. */
   readLog(cluster: ClusterConnection, view: NodeView, asked: AskedLog): Promise<AsyncIterable<LogItem>>;
   /** For nodes whose database is one file. A text says why the node has made no checkpoint. */
   readonly checkpoint?: (cluster: ClusterConnection, view: NodeView) => Promise<Checkpoint | string>;
   /** For nodes that a screen must not poll with reads: the values that replab has observed there. Null: it does not answer. */
-  readonly readKnown?: (view: NodeView) => Promise<KnownValues | null>;
+  readonly readKnown?: (cluster: ClusterConnection, view: NodeView) => Promise<KnownValues | null>;
   readonly needsPassword: boolean;
   /** The round trips until a new connection has its first response, with those of a login. */
   readonly roundTrips: number;

@@ -17,7 +17,7 @@ export interface LoadRules {
   planFinals?(snapshot: Snapshot, cluster: ClusterConnection): FinalPlan;
   /** For `--repair`. True if all replicas must be equal afterwards. */
   repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
-  watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;
+  watchWrites?(cluster: ClusterConnection): WriteWatch;
   /** The events that can end the cluster's consistency guarantees, besides those that `endsPromises` knows. */
   readonly endingEvents?: readonly EventName[];
 }

@@ -35,7 +35,7 @@ export function createMessageActor(
   const { name, spec, kind } = cluster;
   const messengers = new Map<NodeId, Messenger>();
   const openMessenger = (node: NodeId): Messenger =>
-    kind.access.openMessenger!(targetIn(snapshot, node, endpointIn(cluster, plan.region))!);
+    kind.access.openMessenger!(cluster, targetIn(snapshot, node, endpointIn(cluster, plan.region))!);
   const send = async (
     node: NodeId,
     { body, take, expected, mayMissKey, withinMs = plan.withinMs }: MessageCall,

@@ -84,7 +84,7 @@ export async function runLoad(
   const path = paths.history(cluster.dir, id);
   const history = new HistoryFile(path, { ...header, beganMs, load: { id, ...plan } }, nowMs);
   const live = await openLiveCluster(cluster, workload.choosesNodes);
-  const watch = loadRules?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
+  const watch = loadRules?.watchWrites?.(live.connectionOf(0)) ?? null;
   try {
     // A history that reaches its size limit ends the clients, as `load stop` does. The final reads come on top.
     const recorded: Recorded[] = [];

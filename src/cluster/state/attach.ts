@@ -29,6 +29,8 @@ export interface Attached {
   /** The cluster's record at the time of attaching. */
   readonly record: ClusterRecord;
   readonly dir: string;
+  /** The password of the nodes that replab has started. */
+  readonly password: string;
 }
 
 /** A supervisor that needs longer to listen, or to answer `hello`, is `unresponsive`. It is not dead, so nothing is changed. */
@@ -54,17 +56,17 @@ export async function attach(
       const { ended } = await endProcesses(name, record);
       throw new ReplabError('supervisor-gone', { cluster: name, reaped: ended });
     }
-    return { record, client: await connect(name, record, Math.max(1, end - performance.now())) };
+    return { record, greeted: await connect(name, record, Math.max(1, end - performance.now())) };
   };
-  // Without a client, the supervisor does not listen yet, or no longer.
-  const { record, client } = await pollUntil(poll, {
+  // Without a greeting, the supervisor does not listen yet, or no longer.
+  const { record, greeted } = await pollUntil(poll, {
     pauseMs: 20,
     withinMs: deadlineMs,
     signal,
-    isDone: (seen) => seen.client !== null,
+    isDone: (seen) => seen.greeted !== null,
   });
-  if (client === null) throw unresponsiveError(name, record, deadlineMs);
-  return { client, record, dir };
+  if (greeted === null) throw unresponsiveError(name, record, deadlineMs);
+  return { ...greeted, record, dir };
 }
 
 /** Null when no process listens on the socket. */
@@ -72,13 +74,17 @@ async function connect(
   cluster: string,
   record: ClusterRecord,
   withinMs: number,
-): Promise<ControlClient | null> {
+): Promise<Pick<Attached, 'client' | 'password'> | null> {
   const { socket, token } = record;
   const client = await connectControl({ socketPath: socket, token, cluster }).catch(() => null);
   if (client === null) return null;
   try {
-    await client.request('hello', {}, { signal: AbortSignal.timeout(waitable(withinMs)) });
-    return client;
+    const { password } = await client.request(
+      'hello',
+      {},
+      { signal: AbortSignal.timeout(waitable(withinMs)) },
+    );
+    return { client, password };
   } catch (error) {
     client.close();
     if (!(error instanceof ReplabError)) throw unresponsiveError(cluster, record, withinMs);
@@ -179,9 +185,9 @@ async function greet(
   // A stopped process cannot answer, so do not wait for it.
   if (processStateOf(record.supervisor) === 'paused') return 'silent';
   try {
-    const client = await connect(name, record, Math.max(1, withinMs));
-    client?.close();
-    return client === null ? 'not-listening' : 'answered';
+    const greeted = await connect(name, record, Math.max(1, withinMs));
+    greeted?.client.close();
+    return greeted === null ? 'not-listening' : 'answered';
   } catch {
     return 'silent';
   }

@@ -10,6 +10,7 @@ import { markOf } from '../state/cluster-record.ts';
 import { paths } from '../state/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
+import { derivePassword } from '../servers/drivers/login.ts';
 import { storeOwnerOf } from './store-owner.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Observer } from '../../replication/status/observer.ts';
@@ -184,6 +185,7 @@ function nodeInit(
     type: 'init',
     cluster: spec.name,
     token,
+    password: derivePassword(token),
     storeOwner: storeOwnerOf(token),
     self,
     ...roster.addressesFor(self),

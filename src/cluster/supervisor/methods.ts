@@ -5,6 +5,7 @@
  * `event` is the number of the event that the request has caused, or of the newest event if nothing has changed.
  * A handler can send items before its result, such as lines of progress.
  */
+import { derivePassword } from '../servers/drivers/login.ts';
 import { once, setMaxListeners } from 'node:events';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
@@ -35,6 +36,7 @@ export interface Lifecycle {
 /** The socket has checked only the types of the parameters, so their values are checked here. */
 export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): Handlers {
   const { loads } = cluster;
+  const password = derivePassword(cluster.record.now.token);
   const world = { ...cluster, phase: () => lifecycle.phase() };
   const snapshot = (fresh: boolean): Promise<Snapshot> => snapshotOf(world, fresh);
 
@@ -49,7 +51,7 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
     whileUp().then(() => cluster.roster.changes.run(change));
 
   return {
-    hello: () => Promise.resolve({ spec: cluster.spec, pid: process.pid }),
+    hello: () => Promise.resolve({ spec: cluster.spec, pid: process.pid, password }),
     async ready(_params, { item }) {
       await lifecycle.ready((progress) => item({ progress }));
       return await snapshot(true);

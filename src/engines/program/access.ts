@@ -3,6 +3,7 @@
  * node's data, replab sends it nothing, because even a read can change a node. It uses the *known* values: those that the
  * program has printed in a state line, or else those in its latest replies.
  */
+import type { ClusterLogin } from '../../cluster/client/cluster-connection.ts';
 import type { EngineAccess, KnownValues } from '../../cluster/client/engine-access.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { NodeView } from '../../model/snapshot.ts';
@@ -12,15 +13,15 @@ import { ProgramMessenger } from './messenger.ts';
 
 const pollTimeoutMs = 3000;
 
-async function readKnown({ address }: NodeView): Promise<KnownValues | null> {
-  const messenger = new ProgramMessenger(address.direct!);
+async function readKnown({ password }: ClusterLogin, { address }: NodeView): Promise<KnownValues | null> {
+  const messenger = new ProgramMessenger(address.direct!, password);
   const known = await messenger.poll(pollTimeoutMs).finally(() => messenger.close());
   return 'type' in known ? null : known;
 }
 
 export const programAccess: EngineAccess = {
-  connect: (_cluster, { address }) => new ProgramConnection(address),
-  openMessenger: ({ address }) => new ProgramMessenger(address),
+  connect: ({ password }, { address }) => new ProgramConnection(address, password),
+  openMessenger: ({ password }, { address }) => new ProgramMessenger(address, password),
   readLog({ name: cluster }, { id }) {
     const advice = `\`replab logs -c ${cluster} ${id}\` shows its standard error.`;
     const detail = 'replab cannot read the replication log of your program';
@@ -30,10 +31,10 @@ export const programAccess: EngineAccess = {
   needsPassword: false,
   roundTrips: 1,
   askLedEpoch: () => Promise.resolve(null),
-  async readKeys({ name: cluster }, _snapshot, view, prefix) {
-    const node = view.id;
+  async readKeys(login, _snapshot, view, prefix) {
+    const [cluster, node] = [login.name, view.id];
     if (view.address.direct === null) throw new ReplabError('node-down', { cluster, node });
-    const known = await readKnown(view);
+    const known = await readKnown(login, view);
     if (known === null) throw new ReplabError('node-silent', { cluster, node });
     if (known.source === 'answered' || known.isOutdated === true) {
       const detail = `${node} ${known.isOutdated === true ? outdatedClause : 'has not printed its values'}`;

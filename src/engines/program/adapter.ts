@@ -72,6 +72,7 @@ export class ProgramAdapter {
       onOverflow: (to, lane) => emit('send-dropped', { to, lane }),
     });
     this.#port = new ProgramPort({
+      password: init.password,
       clients: network.clients,
       known: this.#known,
       guard: (work) => this.#guard(work),

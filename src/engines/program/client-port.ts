@@ -1,6 +1,6 @@
 /**
  * The TCP port at which replab's clients reach one user's program, through the proxy. It runs in the supervisor. A client sends
- * JSON lines such as `{"id":1,"body":{"type":"read","key":"x"}}`. The port writes the body to the program, and returns the
+ * the cluster's password in a line, and then JSON lines such as `{"id":1,"body":{"type":"read","key":"x"}}`. The port writes the body to the program, and returns the
  * program's reply with the same `id`. A line with `isLook` gets the values that replab knows, and the program sees nothing.
  */
 import { createServer, type Server, type Socket } from 'node:net';
@@ -14,6 +14,7 @@ import { readLines } from './lines.ts';
 import { describeTooDeep, programLimits } from './protocol.ts';
 
 interface ServedNode {
+  readonly password: string;
   readonly clients: ProgramClients;
   readonly known: KnownState;
   /** Null if `work` has thrown. */
@@ -55,7 +56,7 @@ export class ProgramPort {
   }
 
   #accept(socket: Socket): void {
-    const { clients, known, guard, send } = this.#node;
+    const { password, clients, known, guard, send } = this.#node;
     const waiting = new Set<Waiting>();
     let anonymous: ProgramClient | undefined;
     this.#connections.set(socket, waiting);
@@ -90,9 +91,13 @@ export class ProgramPort {
       waiting.add(request);
       send(client.name, body);
     };
+    let isAuthenticated = false;
     readLines(socket, programLimits.lineBytes, {
       onLine(line) {
-        if (guard(() => onLine(line)) === null) socket.destroy();
+        if (!isAuthenticated) {
+          isAuthenticated = line === password;
+          if (!isAuthenticated) socket.destroy();
+        } else if (guard(() => onLine(line)) === null) socket.destroy();
       },
       onTooLong: () => socket.destroy(),
     });

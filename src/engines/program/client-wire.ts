@@ -1,4 +1,4 @@
-/** The JSON lines between replab's clients and the client port of a program's node. */
+/** The JSON lines between replab's clients and the client port of a program's node. A line with the password precedes them. */
 import type { KnownValues } from '../../cluster/client/engine-access.ts';
 import type { Body } from '../../model/message-body.ts';
 

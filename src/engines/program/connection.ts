@@ -19,8 +19,8 @@ import { formatJson } from '../../lib/exact-json.ts';
 export class ProgramConnection implements NodeConnection {
   readonly #messenger: ProgramMessenger;
 
-  constructor(address: string) {
-    this.#messenger = new ProgramMessenger(address);
+  constructor(address: string, password: string) {
+    this.#messenger = new ProgramMessenger(address, password);
   }
 
   async ask(op: ClientOp, { client }: RequestParts, withinMs: number): Promise<Exchange> {

@@ -16,12 +16,14 @@ import { quoteStart } from '../../lib/controls.ts';
 /** The connection opens with its first request, and again after it has ended. */
 export class ProgramMessenger implements Messenger {
   readonly #address: string;
+  readonly #password: string;
   readonly #waiting = new Map<number, (answer: PortAnswer | Unanswered) => void>();
   #socket: Socket | null = null;
   #lastId = 0;
 
-  constructor(address: string) {
+  constructor(address: string, password: string) {
     this.#address = address;
+    this.#password = password;
   }
 
   /** `as` names the user who sends. */
@@ -68,6 +70,7 @@ export class ProgramMessenger implements Messenger {
   #connect(): Socket {
     const [host, port] = this.#address.split(':');
     const socket = connect({ host, port: Number(port), noDelay: true });
+    socket.write(`${this.#password}\n`);
     let isConnected = false;
     socket.on('connect', () => (isConnected = true));
     // 'close' follows each error.

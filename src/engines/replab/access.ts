@@ -10,14 +10,14 @@ import { openNodeReader, tryReading } from './node-reader.ts';
 const pageKeys = 1000;
 
 export const replabAccess: EngineAccess = {
-  connect: (_cluster, { address, asApp }) => openReplabConnection(address, asApp),
+  connect: ({ password }, { address, asApp }) => openReplabConnection(address, password, asApp),
   readLog: async (...asked) => (await import('./read-log.ts')).readNodeLog(...asked),
-  checkpoint: ({ name }, view) => tryReading(view, name, (reader) => reader.checkpoint()),
+  checkpoint: (cluster, view) => tryReading(view, cluster, (reader) => reader.checkpoint()),
   needsPassword: false,
   roundTrips: 1,
   /** The epoch in which the node leads this shard; null if it does not lead, or does not reply. */
-  async askLedEpoch(_cluster, { address }, shard, withinMs) {
-    const connection = openReplabConnection(address);
+  async askLedEpoch({ password }, { address }, shard, withinMs) {
+    const connection = openReplabConnection(address, password);
     const answer = await connection.who(shard, withinMs);
     connection.close();
     if (answer.type !== 'told') return null;
@@ -25,17 +25,18 @@ export const replabAccess: EngineAccess = {
     // During a promotion there may be no leader for a moment. The old one holds writes back until it knows the new one.
     return (role === 'leader' || holding === true) && epoch !== null ? parseEpoch(epoch) : null;
   },
-  async readKeys({ name }, _snapshot, view, prefix) {
+  async readKeys(cluster, _snapshot, view, prefix) {
     const found = new Map<string, string>();
     for (const { shard } of view.replicas) {
-      using reader = openNodeReader(view, { cluster: name, shard });
+      using reader = openNodeReader(view, { cluster, shard });
       await scanPrefix(prefix, (after) => reader.page(after || null, pageKeys), found);
     }
     return found;
   },
-  async readLogPositions({ name }, view, shard) {
-    using reader = openNodeReader(view, { cluster: name, shard });
+  async readLogPositions(cluster, view, shard) {
+    using reader = openNodeReader(view, { cluster, shard });
     return await reader.contents();
   },
-  revealUrl: (_cluster, { address }) => ({ url: `redis://${address}` }),
+  // The URL names the user `default`, because redis-cli sends the user of a URL even if it is empty.
+  revealUrl: ({ password }, { address }) => ({ url: `redis://default:${password}@${address}` }),
 };

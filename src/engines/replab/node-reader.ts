@@ -8,6 +8,7 @@ import { parsePosition, type Position } from '../../replication/log/position.ts'
 import type { HeldHint, Result } from '../../replication/requests/request.ts';
 import type { StatementResult, TablesResult } from '../../replication/sql/tables.ts';
 import type { Checkpoint } from '../../replication/store/store.ts';
+import type { ClusterLogin } from '../../cluster/client/cluster-connection.ts';
 import { explainUnread } from '../../cluster/client/exchange-errors.ts';
 import { openReplabConnection, type Told } from './connection.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from '../../cluster/client/node-connection.ts';
@@ -51,15 +52,15 @@ export type VersionPage = Extract<Result, { readonly kind: 'version-page' }>;
 const answerMs = 5000;
 
 export interface ReaderOf {
-  readonly cluster: string;
+  readonly cluster: ClusterLogin;
   readonly shard: number;
 }
 
 /** Throws `node-down` for a node that has no port. */
 export function openNodeReader({ id, state, address }: NodeView, { cluster, shard }: ReaderOf): NodeReader {
-  const facts = { cluster, node: id, state };
+  const facts = { cluster: cluster.name, node: id, state };
   if (address.direct === null) throw new ReplabError('node-down', facts);
-  const connection = openReplabConnection(address.direct);
+  const connection = openReplabConnection(address.direct, cluster.password);
   const errorOf = (exchange: Exchange): ReplabError => {
     if (exchange.type !== 'answer')
       return new ReplabError(exchange.type === 'silent' ? 'node-silent' : 'node-down', facts);
@@ -142,7 +143,7 @@ export async function readEntries(
 /** Reads the first shard of a node. If the node cannot be read, the result is a text that says why. */
 export async function tryReading<T extends object>(
   view: NodeView,
-  cluster: string,
+  cluster: ClusterLogin,
   read: (reader: NodeReader) => Promise<T>,
 ): Promise<T | string> {
   if (view.state !== 'running') return `it is ${view.state}`;

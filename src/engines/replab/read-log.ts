@@ -22,7 +22,7 @@ export async function* readNodeLog(
 ): AsyncGenerator<EntryItem> {
   const last = view.received?.index ?? 0;
   const from = after === 'end' ? last : Math.max(after, last - (limit ?? last));
-  using reader = openNodeReader(view, { cluster: cluster.name, shard });
+  using reader = openNodeReader(view, { cluster, shard });
   yield* follow ? followLog(reader, from, signal) : listLog(reader, from, last);
 }
 

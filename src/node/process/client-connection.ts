@@ -15,6 +15,7 @@ import { clientMemory, heldFull, openFull, type ClientMemory, type Holder } from
 import type { Counters, DropReason } from './counters.ts';
 import type { Requester, Submitted } from './request-queue.ts';
 import type { Ask, CommandContext, RespCommand, ServedNode } from './resp-commands/command.ts';
+import { authRequired } from './resp-commands/connection.ts';
 import { newSession, requestOf } from './resp-commands/session.ts';
 import { multiRefusal } from './resp-commands/transactions.ts';
 import { formatFailure, formatOverload } from './resp-outcome.ts';
@@ -206,13 +207,14 @@ export class ClientConnection implements Requester, Guest, Holder {
 
   /** A command first gets its `slot` in the order of replies. An error fills the slot at once. */
   #execute(args: readonly string[], bytes: number): void {
-    const { commands } = this.#context;
+    const { commands, session } = this.#context;
     const slot = this.#replies.add(bytes);
     const command = commands.get(args[0]!) ?? commands.get(args[0]!.toUpperCase());
     const commandError = findCommandError(command, args);
     const texts = command?.takesBytes ? args : decodeTexts(args);
 
-    if (this.#context.session.inMulti && !command?.inMulti) this.#fill(slot, error(multiRefusal));
+    if (!session.isAuthenticated && !command?.beforeAuth) this.#fill(slot, authRequired);
+    else if (session.inMulti && !command?.inMulti) this.#fill(slot, error(multiRefusal));
     else if (bytes > clientMemory.small && this.#options.memory.full)
       this.#fill(slot, error(formatOverload(this.#options.node, openFull)));
     else if (command === undefined || commandError !== null) this.#fill(slot, error(commandError!));

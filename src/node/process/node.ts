@@ -196,12 +196,13 @@ export class RunningNode {
   }
 
   #createServedNode(): ServedNode {
-    const { self, cluster, clientPorts } = this.#init;
+    const { self, cluster, password, clientPorts } = this.#init;
     const { stores, machine, mode } = this.#parts;
     const { clock } = machine;
     return {
       self,
       cluster,
+      password,
       clientPorts,
       shards: stores.length,
       startedAt: clock.now(),

@@ -34,8 +34,11 @@ export function measurePbs(
 ): Promise<readonly PbsMeasurement[]> {
   const { n } = all[0]!;
   const use = async (context: Context): Promise<readonly PbsMeasurement[]> => {
-    const snapshot = await withCluster(context, (cluster) => cluster.freshSnapshot());
-    const meter = new PairMeter(snapshot);
+    const { snapshot, password } = await withCluster(context, async (cluster) => ({
+      snapshot: await cluster.freshSnapshot(),
+      password: cluster.password,
+    }));
+    const meter = new PairMeter(snapshot, password);
     const measured = all.map((): MeasuredPair[] => []);
     // New processes are slow until their code is compiled, which would count against the first row.
     await meter.measure({ n, w: n, r: n }, 600, context.signal, () => {});

@@ -1,3 +1,4 @@
+import type { ClusterLogin } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { readPlacement, readReplicaReport } from '../../../modes/leaderless/client/view.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
@@ -34,7 +35,7 @@ export const hintsCommand = defineCommand({
       const silent = snapshot.nodes.flatMap(({ id, role }) => (role === null ? [id] : []));
       const holding = snapshot.nodes.filter((node) => (readReplicaReport(node)?.hints.held ?? 0) > 0);
       const keys = options.keys
-        ? (await Promise.all(holding.map((node) => listHints(node, cluster.name)))).flat()
+        ? (await Promise.all(holding.map((node) => listHints(node, cluster)))).flat()
         : null;
       const total = sumHints(nodes);
       const counts = nodes.map(({ id, homes, delivered, expired }) => [
@@ -70,7 +71,7 @@ export const hintsCommand = defineCommand({
     }),
 });
 
-async function listHints(view: NodeView, cluster: string) {
+async function listHints(view: NodeView, cluster: ClusterLogin) {
   using reader = openNodeReader(view, { cluster, shard: 0 });
   return (await reader.hints()).map((hint) => ({ node: view.id, ...hint }));
 }

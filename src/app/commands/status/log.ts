@@ -80,7 +80,10 @@ export const logCommand = defineCommand({
         : checkedShard(options.shard ?? 0, snapshot);
       const asked = { ...options, node, shard, signal: context.signal };
       if (options.discarded) {
-        const items = listDiscarded(withLeaders(snapshot, 'log'), { ...asked, shard: options.shard });
+        const items = listDiscarded(cluster, withLeaders(snapshot, 'log'), {
+          ...asked,
+          shard: options.shard,
+        });
         return { kind: 'stream', items: closing(items, cluster), empty: 'No node has discarded an entry.' };
       }
       if (!options.cdc) return await showLog(cluster, rules.chooseLog(ofShard(snapshot, shard), node), asked);

@@ -11,7 +11,7 @@ export const statusCommand = defineCommand({
   notes: [
     '`replab help terms` explains the terms and symbols in the table.',
     'replab queries all nodes when the command runs; faults do not affect this. `?` (null in JSON) means that a value is not known.',
-    'PORT is where clients reach the node on 127.0.0.1. Any Redis client can use it: `redis-cli -p PORT get x`. Network faults apply there.',
+    'PORT is where clients reach the node on 127.0.0.1. `replab url NODE` prints its URL, with the password. Network faults apply there.',
     '`--json` prints the full state, which `replab expect` can make assertions about.',
   ],
   args: {},

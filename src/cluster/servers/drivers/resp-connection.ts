@@ -46,14 +46,17 @@ interface PendingCommand {
  * `address`: such as `127.0.0.1:41001`. Connects at once. Commands that come earlier are sent when the connection is
  * open.
  */
-export function openResp(address: string, asApp = false): RespConnection {
+export function openResp(address: string, password: string, asApp = false): RespConnection {
   const split = address.lastIndexOf(':');
   const port = Number(address.slice(split + 1));
-  return speakResp(createConnection({ host: address.slice(0, split), port, noDelay: true }), { asApp });
+  const socket = createConnection({ host: address.slice(0, split), port, noDelay: true });
+  return speakResp(socket, { password, asApp });
 }
 
-/** The options for real servers, whose values may be binary, and which may need TLS. */
+/** How to talk to a server. Real servers may have binary values, and may need TLS. */
 interface RespWire {
+  /** `AUTH` leaves in one packet with the first command, so it costs no round trip. */
+  readonly password?: string;
   /** The TLS stream on top of the socket, if there is one. */
   readonly stream?: Socket;
   /** Arguments and bulks have one character for each byte. */
@@ -65,13 +68,14 @@ interface RespWire {
 /** `socket` must still be connecting. */
 export function speakResp(
   socket: Socket,
-  { stream = socket, isBinary = false, asApp = false }: RespWire = {},
+  { password, stream = socket, isBinary = false, asApp = false }: RespWire = {},
 ): RespConnection {
   const encoding = isBinary ? 'latin1' : 'utf8';
   const decoder = new RespReplyDecoder(encoding);
   const pending: PendingCommand[] = [];
   let connected = false;
-  let needsMark = !asApp;
+  let isFirst = true;
+  let awaitsLogin = password !== undefined;
   let ended: string | null = null;
 
   const end = (how: 'silent' | 'lost', detail: string): void => {
@@ -101,6 +105,16 @@ export function speakResp(
     decoder.push(chunk);
     for (let next = decoder.next(); next !== null; next = decoder.next()) {
       if (next.type === 'fault') return end('lost', `an answer that is no RESP: ${next.detail}`);
+      if (awaitsLogin) {
+        awaitsLogin = false;
+        if (next.value.kind !== 'error') continue;
+        // Without a login no command has run. So the error, such as `REFUSED overloaded`, is the reply to each.
+        for (const { settle, timer } of pending.splice(0)) {
+          clearTimeout(timer);
+          settle({ type: 'reply', value: next.value });
+        }
+        return end('lost', next.value.text);
+      }
       const [oldest] = pending;
       if (oldest === undefined) return end('lost', 'an answer to nothing');
       if (oldest.prefaces > 0) {
@@ -123,10 +137,10 @@ export function speakResp(
         const timer = setTimeout(() => end('silent', connectionEndings.lateReply), withinMs);
         pending.push({ prefaces: prefaces.length, settle: resolve, timer });
 
-        // The letter case of the first command, as in `pInG`, tells the proxy that the connection is replab's own.
-        const commands = [...prefaces, args];
-        if (needsMark) commands[0] = commands[0]!.map((word, i) => (i === 0 ? markAsOwn(word) : word));
-        needsMark = false;
+        const commands = isFirst
+          ? beginConnection([...prefaces, args], password, asApp)
+          : [...prefaces, args];
+        isFirst = false;
         stream.write(commands.map((words) => encodeCommand(words, encoding)).join(''), encoding);
       }),
     askInPieces: (pieces) =>
@@ -137,6 +151,20 @@ export function speakResp(
       }),
     close: () => end('lost', connectionEndings.byRespClient),
   };
+}
+
+/**
+ * Puts `AUTH` before the first commands of a connection. The letter case of the very first, as in `aUtH`, tells the proxy
+ * that the connection is replab's own.
+ */
+function beginConnection(
+  commands: readonly (readonly string[])[],
+  password: string | undefined,
+  asApp: boolean,
+): readonly (readonly string[])[] {
+  const all = password === undefined ? commands : [['AUTH', password], ...commands];
+  const [first] = all;
+  return asApp ? all : all.with(0, first!.with(0, markAsOwn(first![0]!)));
 }
 
 function destroy(socket: Socket): void {

@@ -1,15 +1,15 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { ClusterDiff, NodeResult } from '../../../cluster/client/diff-cluster.ts';
+import type { ClusterDiff, DiffContext, NodeResult } from '../../../cluster/client/diff-cluster.ts';
 import { compareVersions, type ReadNode } from './compare-versions.ts';
 import { readVersions } from './read-versions.ts';
 import { readPlacement, readReplicaReport } from './view.ts';
 
 /** Reads the versions of all keys of all nodes, and compares them. */
-export async function diffVersions(snapshot: Snapshot): Promise<ClusterDiff> {
+export async function diffVersions(snapshot: Snapshot, { cluster }: DiffContext): Promise<ClusterDiff> {
   const read = await Promise.all(
     snapshot.nodes.map(async (view): Promise<ReadNode> => ({
       node: view.id,
-      contents: await readVersions(view, snapshot.cluster),
+      contents: await readVersions(view, cluster),
     })),
   );
   const diff = compareVersions(read, readPlacement(snapshot));

@@ -16,11 +16,11 @@ import { planReplicaFinals, repairAll } from '../final-plan.ts';
 export const leaderlessLoads: LoadRules = {
   planFinals,
   repairAtEnd,
-  watchWrites: (snapshot) => new ReplicaProbe(snapshot),
+  watchWrites: (cluster) => new ReplicaProbe(cluster),
 };
 
-function planFinals(snapshot: Snapshot): FinalPlan {
-  const { nodes, cluster } = snapshot;
+function planFinals(snapshot: Snapshot, cluster: ClusterConnection): FinalPlan {
+  const { nodes } = snapshot;
   const placed = readPlacement(snapshot);
   const { n, w, sloppy } = placed.settings;
   const hasStandIns = nodes.length > n;

@@ -24,10 +24,12 @@ export interface MeasuredPair {
 /** Writes new keys and reads them at once, through the last node, which is none of their replicas. */
 export class PairMeter {
   readonly #snapshot: Snapshot;
+  readonly #password: string;
   readonly #keys: Iterator<string, never>;
 
-  constructor(snapshot: Snapshot) {
+  constructor(snapshot: Snapshot, password: string) {
     this.#snapshot = snapshot;
+    this.#password = password;
     this.#keys = listForeignKeys(snapshot);
   }
 
@@ -38,7 +40,9 @@ export class PairMeter {
     onPair: (pair: MeasuredPair) => void,
   ): Promise<void> {
     const { address } = this.#snapshot.nodes.at(-1)!;
-    const connections = Array.from({ length: clients }, () => openReplabConnection(address.direct!));
+    const connections = Array.from({ length: clients }, () =>
+      openReplabConnection(address.direct!, this.#password),
+    );
     const close = (): void => connections.forEach((connection) => connection.close());
     signal.addEventListener('abort', close);
     let left = count;

@@ -1,3 +1,4 @@
+import type { ClusterLogin } from '../../../cluster/client/cluster-connection.ts';
 import type { StampedValue } from '../../../cluster/client/client-rules.ts';
 import { tryReading } from '../../../engines/replab/node-reader.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
@@ -7,7 +8,8 @@ import { parseVersions } from '../../../replication/leaderless/siblings.ts';
 const pageRows = 200;
 
 export async function readReplicaTimestamps(
-  { options, cluster }: Snapshot,
+  { options }: Snapshot,
+  cluster: ClusterLogin,
   nodes: readonly NodeView[],
   key: string,
 ): Promise<readonly StampedValue[]> {

@@ -1,3 +1,4 @@
+import type { ClusterLogin } from '../../../cluster/client/cluster-connection.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import {
@@ -45,7 +46,7 @@ export function joinNodeVersions(
  */
 export async function readVersions(
   view: NodeView,
-  cluster: string,
+  cluster: ClusterLogin,
   prefix = '',
 ): Promise<NodeVersions | string> {
   return await tryReading(view, cluster, async (reader) => {

@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { parseContext } from '../../../replication/causality/context.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { covers, dotOfPosition, type Dot } from '../../../replication/causality/version-vector.ts';
@@ -18,7 +18,7 @@ const answerMs = 1000;
 
 /** Asks each home of a write until it has the write. The questions bypass the links, and repair nothing. */
 export class ReplicaProbe implements WriteWatch {
-  readonly #snapshot: () => Promise<Snapshot>;
+  readonly #cluster: ClusterConnection;
   readonly #connections = new Map<string, NodeConnection>();
   /** Null: the node did not have the write at the end. */
   readonly #times = new Map<NodeId, (number | null)[]>();
@@ -26,8 +26,8 @@ export class ReplicaProbe implements WriteWatch {
   readonly #ended = new AbortController();
   #sampledAtMs = -Infinity;
 
-  constructor(snapshot: () => Promise<Snapshot>) {
-    this.#snapshot = snapshot;
+  constructor(cluster: ClusterConnection) {
+    this.#cluster = cluster;
   }
 
   onAcknowledged(key: string, { at, holders = [] }: Pick<OkAnswer, 'at' | 'holders'>): void {
@@ -55,7 +55,7 @@ export class ReplicaProbe implements WriteWatch {
 
   async #follow(key: string, dot: Dot, atMs: number, holders: readonly NodeId[]): Promise<void> {
     const findHomes = async (): Promise<readonly NodeId[]> =>
-      readPlacement(await this.#snapshot()).ring.placeKey(key).readers;
+      readPlacement(await this.#cluster.recentSnapshot()).ring.placeKey(key).readers;
     await Promise.all(
       (await findHomes()).map(async (node) => {
         const ms = holders.includes(node) ? 0 : await this.#measure(() => this.#has(node, key, dot), atMs);
@@ -78,10 +78,14 @@ export class ReplicaProbe implements WriteWatch {
   }
 
   async #has(node: NodeId, key: string, dot: Dot): Promise<boolean> {
-    const view = (await this.#snapshot()).nodes.find(({ id, state }) => id === node && state === 'running');
+    const view = (await this.#cluster.recentSnapshot()).nodes.find(
+      ({ id, state }) => id === node && state === 'running',
+    );
     const address = view?.address.direct ?? null;
     if (address === null) return false;
-    const connection = this.#connections.getOrInsertComputed(address, openReplabConnection);
+    const connection = this.#connections.getOrInsertComputed(address, () =>
+      openReplabConnection(address, this.#cluster.password),
+    );
     const exchange = await connection.ask({ kind: 'versions', key }, { replicas: [node] }, answerMs);
     if (exchange.type !== 'answer') {
       this.#connections.get(address)?.close();

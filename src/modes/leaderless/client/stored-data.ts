@@ -5,10 +5,10 @@ import { joinNodeVersions, readVersions, type NodeVersions } from './read-versio
 import { readPlacement } from './view.ts';
 
 /** A write may be on any of its homes, so this needs all nodes. */
-export const readJoinedData: ReadStoredData = async (snapshot) => {
+export const readJoinedData: ReadStoredData = async (snapshot, cluster) => {
   const nodes: NodeVersions[] = [];
   for (const view of snapshot.nodes) {
-    const read = await readVersions(view, snapshot.cluster);
+    const read = await readVersions(view, cluster);
     if (typeof read === 'string') return `${view.id}: ${read}`;
     nodes.push(read);
   }

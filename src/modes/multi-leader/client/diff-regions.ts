@@ -18,6 +18,7 @@ import {
 import {
   sampleKeys,
   type ClusterDiff,
+  type DiffContext,
   type KeyDiff,
   type NodeResult,
 } from '../../../cluster/client/diff-cluster.ts';
@@ -27,9 +28,9 @@ import { readClusterRows, type NodeRows } from './read-rows.ts';
 import { hasTrouble, readRegionSettings } from './view.ts';
 
 /** Compares each node with the one that has the most changes. With the same changes, a difference is a divergence. */
-export async function diffRegions(snapshot: Snapshot): Promise<ClusterDiff> {
+export async function diffRegions(snapshot: Snapshot, { cluster }: DiffContext): Promise<ClusterDiff> {
   const settings = readRegionSettings(snapshot);
-  const { read, silent } = await readClusterRows(snapshot);
+  const { read, silent } = await readClusterRows(snapshot.nodes, cluster);
   const all = read.map(({ totals }) => totals.have).reduce(joinClocks, []);
   const [best] = read.toSorted((a, b) => countLacking(a.totals.have, all) - countLacking(b.totals.have, all));
   const nodes = snapshot.nodes.map((view): NodeResult => {

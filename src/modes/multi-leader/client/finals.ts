@@ -1,3 +1,4 @@
+import type { ClusterLogin } from '../../../cluster/client/cluster-connection.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { conflictPolicyOf, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
@@ -8,7 +9,7 @@ import { hasTrouble, readRegionSettings } from './view.ts';
 import { doubtSilentNodes, type FinalPlan } from '../../../cluster/client/load-rules.ts';
 
 /** Any leader can have writes that no other node has yet, so values are final only if all nodes have the same changes. */
-export function planRegionFinals(snapshot: Snapshot): FinalPlan {
+export function planRegionFinals(snapshot: Snapshot, cluster: ClusterLogin): FinalPlan {
   const { nodes, health, divergence } = snapshot;
   const doubt = doubtSilentNodes(snapshot);
   if (doubt !== null) return { readings: [], doubt };
@@ -18,7 +19,7 @@ export function planRegionFinals(snapshot: Snapshot): FinalPlan {
   if (!isSettled || (mayLag && conflictPolicyOf(settings.policy).usesHandler === true))
     return { readings: [], doubt: health.shards[0]!.difference };
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
-    const rows = await readClusterRows(snapshot, prefix);
+    const rows = await readClusterRows(nodes, cluster, prefix);
     return nodes.map(({ id }) => {
       const own = rows.read.find(({ node }) => node === id);
       return own === undefined ? null : showPage(own, settings);

@@ -38,10 +38,10 @@ interface Sighting {
 
 export async function readRegionConflicts(
   snapshot: Snapshot,
-  { key, progress }: ConflictSearch,
+  { cluster, key, progress }: ConflictSearch,
 ): Promise<VersionConflicts> {
   progress('reading the conflicts of all nodes');
-  const { read, silent } = await readClusterRows(snapshot, key ?? '');
+  const { read, silent } = await readClusterRows(snapshot.nodes, cluster, key ?? '');
   const all = listConflicts(read, readRegionSettings(snapshot));
   const doubts = [
     ...(silent.length > 0

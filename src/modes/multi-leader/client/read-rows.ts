@@ -1,3 +1,4 @@
+import type { ClusterLogin } from '../../../cluster/client/cluster-connection.ts';
 import { compareText } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
@@ -25,9 +26,10 @@ export interface ClusterRows {
   readonly silent: readonly { readonly node: NodeId; readonly reason: string }[];
 }
 
-/** Reads the keys that begin with `prefix` at all nodes, past the proxy. */
+/** Reads the keys that begin with `prefix` at the nodes, past the proxy. */
 export async function readClusterRows(
-  { nodes, cluster }: Pick<Snapshot, 'nodes' | 'cluster'>,
+  nodes: Snapshot['nodes'],
+  cluster: ClusterLogin,
   prefix = '',
 ): Promise<ClusterRows> {
   const all = await Promise.all(

@@ -171,7 +171,7 @@ class ReadHead {
     try {
       const view = chooseLog(snapshot, node);
       if (this.#reader?.node !== view.id) this.close();
-      this.#reader ??= openNodeReader(view, { cluster: this.#cluster.name, shard });
+      this.#reader ??= openNodeReader(view, { cluster: this.#cluster, shard });
       const leads = snapshot.leaders.some(({ id, newest }) => newest && id === view.id);
       return await this.#readFrom(this.#reader, leads);
     } catch (error) {

@@ -47,14 +47,14 @@ interface Read {
 }
 
 /** Compares nodes whose log has old values, and so explains which differences are only lag. */
-export async function diffLogs(snapshot: Snapshot, { shard }: DiffContext): Promise<ClusterDiff> {
+export async function diffLogs(snapshot: Snapshot, { cluster, shard }: DiffContext): Promise<ClusterDiff> {
   const leader = snapshot.health.shards[0]!.writers[0];
   const readers: NodeReader[] = [];
   return await diffWithLeader<Read>(snapshot, {
     leader,
     async read(view) {
       try {
-        const reader = openNodeReader(view, { cluster: snapshot.cluster, shard });
+        const reader = openNodeReader(view, { cluster, shard });
         readers.push(reader);
         const contents = await readContents(reader);
         // Only the first shard has tables.

@@ -5,11 +5,11 @@ import { listStringKeys, type DataTable } from '../../../model/dataset.ts';
 import { readContents } from './contents.ts';
 import { readTables } from './diff-logs.ts';
 
-export const readLeaderData: ReadStoredData = async (snapshot) => {
+export const readLeaderData: ReadStoredData = async (snapshot, cluster) => {
   const keys = new Map<string, readonly string[]>();
   let tables: ComparedTables | null = null;
   for (const shard of snapshot.health.shards.keys()) {
-    using reader = openNodeReader(requireWriter(snapshot, shard), { cluster: snapshot.cluster, shard });
+    using reader = openNodeReader(requireWriter(snapshot, shard), { cluster, shard });
     for (const [key, value] of (await readContents(reader)).pairs) keys.set(key, [value]);
     // Only the first shard has tables.
     if (shard === 0) tables = await readTables(reader);

@@ -1,3 +1,4 @@
+import type { ClusterLogin } from '../../../cluster/client/cluster-connection.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { shardCount } from '../../../model/shard-view.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../client/view.ts';
@@ -38,7 +39,7 @@ export interface DiscardedFilter {
 
 /** Returns the entries that nodes discarded, each position once. They are in the order of shards, then of positions. */
 export async function readDiscarded(
-  cluster: string,
+  cluster: ClusterLogin,
   snapshot: SingleLeaderSnapshot,
   asked: DiscardedFilter,
 ): Promise<readonly GivenUp[]> {
@@ -101,11 +102,11 @@ function readPositions(positions: readonly string[], shard: number): readonly Po
 
 export async function askDiscarded(
   view: SingleLeaderNode,
-  cluster: string,
+  cluster: ClusterLogin,
   shard: number,
 ): Promise<readonly DiscardedEntry[]> {
   if (view.received === null)
-    throw new ReplabError('node-down', { cluster, node: view.id, state: view.state });
+    throw new ReplabError('node-down', { cluster: cluster.name, node: view.id, state: view.state });
   using reader = openNodeReader(view, { cluster, shard });
   return await reader.discarded();
 }

@@ -72,8 +72,7 @@ export async function readDisks(
     try {
       // The log comes first, so that an entry that the node discards meanwhile is not missed.
       const log = reader.log(standard)!;
-      const discarded =
-        node.role === null ? reader.discarded() : await askDiscarded(node, cluster.name, shard);
+      const discarded = node.role === null ? reader.discarded() : await askDiscarded(node, cluster, shard);
       copies.push(
         copyTail(log, node.disk),
         discarded.map((entry) => ({ ...entry, disk: node.disk })),

@@ -32,6 +32,8 @@ export interface RespCommand {
   readonly takesBytes?: true;
   /** The command runs even after a refused MULTI, before EXEC or DISCARD. */
   readonly inMulti?: true;
+  /** The command runs before the client has given the password. */
+  readonly beforeAuth?: true;
   /** The connection closes after the reply. */
   readonly closes?: true;
   /** `args` does not include the name; `arity` allows their number. */
@@ -63,6 +65,8 @@ export interface CommandContext {
 export interface ConnectionSession {
   readonly id: number;
   readonly address: string;
+  /** The client has given the cluster's password. */
+  isAuthenticated: boolean;
   version: RespVersion;
   name: string;
   libName: string;
@@ -87,6 +91,7 @@ export interface ConnectionSession {
 export interface ServedNode {
   readonly self: NodeId;
   readonly cluster: string;
+  readonly password: string;
   readonly clientPorts: ClientPorts;
   readonly shards: number;
   readonly startedAt: number;

@@ -4,7 +4,25 @@ import { array, respBulk, error, respInteger, respMap, respNull, ok, type RespVa
 /** The version of Redis whose replies these commands follow. Clients use it to decide which features to use. */
 export const compatibleVersion = '7.0.0';
 
+/** Client libraries recognize these errors by their first words, which are those of Redis. */
+export const authRequired = error(
+  'NOAUTH Authentication required. `replab url` prints the URL with the password.',
+);
+const wrongPassword = error(
+  'WRONGPASS invalid username-password pair. `replab url` prints the URL with the password.',
+);
+
 export const connectionCommands: readonly RespCommand[] = [
+  {
+    name: 'AUTH',
+    usage: 'AUTH [default] password',
+    summary: 'Logs in with the password of the cluster.',
+    arity: [1, 2],
+    kind: 'connection',
+    keys: 'none',
+    beforeAuth: true,
+    run: (args, context) => authenticate(args.at(-2), args.at(-1)!, context) ?? ok,
+  },
   {
     name: 'PING',
     usage: 'PING [message]',
@@ -29,11 +47,12 @@ export const connectionCommands: readonly RespCommand[] = [
   },
   {
     name: 'HELLO',
-    usage: 'HELLO [2|3 [SETNAME name]]',
+    usage: 'HELLO [2|3 [AUTH default password] [SETNAME name]]',
     summary: 'Chooses the version of the protocol.',
-    arity: [0, many],
+    arity: [0, 6],
     kind: 'connection',
     keys: 'none',
+    beforeAuth: true,
     run: runHello,
   },
   {
@@ -80,6 +99,7 @@ export const connectionCommands: readonly RespCommand[] = [
     kind: 'connection',
     keys: 'none',
     inMulti: true,
+    beforeAuth: true,
     closes: true,
     run: () => ok,
   },
@@ -90,23 +110,36 @@ function setLocalReads(session: ConnectionSession, isOn: boolean): RespValue {
   return ok;
 }
 
-function runHello(
-  [versionText, ...options]: readonly string[],
+/** Returns null, or an error. The only user is `default`, which an empty name stands for, as in `redis://:password@host`. */
+function authenticate(
+  user: string | undefined,
+  password: string,
   { session, node }: CommandContext,
-): RespValue {
+): RespValue | null {
+  if ((user || 'default') !== 'default' || password !== node.password) return wrongPassword;
+  session.isAuthenticated = true;
+  return null;
+}
+
+/** Applies `AUTH user password` and `SETNAME name`, in any order. Returns null, or the first error. */
+function applyHelloOptions([option, ...rest]: readonly string[], context: CommandContext): RespValue | null {
+  if (option === undefined) return null;
+  const name = option.toUpperCase();
+  if (name === 'AUTH' && rest.length >= 2)
+    return authenticate(rest[0], rest[1]!, context) ?? applyHelloOptions(rest.slice(2), context);
+  if (name === 'SETNAME' && rest.length >= 1)
+    return setName(context.session, rest[0]!) ?? applyHelloOptions(rest.slice(1), context);
+  return error(`ERR syntax error in HELLO option '${option}'`);
+}
+
+function runHello([versionText, ...options]: readonly string[], context: CommandContext): RespValue {
+  const { session, node } = context;
   if (versionText !== undefined && versionText !== '2' && versionText !== '3') {
     return error('NOPROTO unsupported protocol version');
   }
-  const [option, name] = options;
-  if (option?.toUpperCase() === 'AUTH')
-    return error('ERR HELLO AUTH: there are no users here; leave AUTH out');
-  if (option !== undefined) {
-    if (option.toUpperCase() !== 'SETNAME' || name === undefined || options.length > 2) {
-      return error(`ERR syntax error in HELLO option '${option}'`);
-    }
-    const refusal = setName(session, name);
-    if (refusal !== null) return refusal;
-  }
+  const refusal = applyHelloOptions(options, context);
+  if (refusal !== null) return refusal;
+  if (!session.isAuthenticated) return authRequired;
   if (versionText !== undefined) session.version = versionText === '3' ? 3 : 2;
   return respMap([
     ['server', respBulk('replab')],

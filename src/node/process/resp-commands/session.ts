@@ -2,12 +2,13 @@ import type { Socket } from 'node:net';
 import { isWrite, type Request } from '../../../replication/requests/request.ts';
 import type { Ask, ConnectionSession } from './command.ts';
 
-/** The settings of a new client connection. HELLO, CLIENT, READONLY and RL.SESSION change them. */
+/** The settings of a new client connection. AUTH, HELLO, CLIENT, READONLY and RL.SESSION change them. */
 export function newSession(id: number, socket: Socket): ConnectionSession {
   const address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
   return {
     id,
     address,
+    isAuthenticated: false,
     version: 2,
     name: '',
     libName: '',

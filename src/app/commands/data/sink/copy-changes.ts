@@ -55,7 +55,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     store = await openTarget(context, target, { creates: true });
     const source = { life: cluster.incarnation(), shard, rule: rule.file && basename(rule.file) };
     const progress = await readSinkProgress(new StoreTransaction(store), source);
-    const reader = openNodeReader(view, { cluster: cluster.name, shard });
+    const reader = openNodeReader(view, { cluster, shard });
     const history = await readLogHistory(reader).finally(() => reader.close());
     const sink = { store, source, rule, checksToken: fencing === 'check', signal: context.signal };
     const steps = withOwnAdvice(
