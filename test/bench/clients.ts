@@ -18,7 +18,10 @@ export async function runClients(
 ): Promise<void> {
   const { nodes } = await bench.snapshot(name);
   const runClient = async (client: number): Promise<void> => {
-    const connection = openReplabConnection(nodes[client % nodes.length]!.address.client!);
+    const connection = openReplabConnection(
+      nodes[client % nodes.length]!.address.client!,
+      bench.password(name),
+    );
     const ask: AskNode = async (op, parts = {}) => {
       const exchange = await connection.ask(op, parts, 60_000);
       if (!isDone(exchange)) throw new Error(`an operation failed: ${JSON.stringify(exchange)}`);

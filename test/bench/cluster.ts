@@ -1,6 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { derivePassword } from '../../src/cluster/servers/drivers/login.ts';
+import { recordOrThrow } from '../../src/cluster/state/attach.ts';
+import { readRecord } from '../../src/cluster/state/cluster-record.ts';
+import { clusterDir } from '../../src/cluster/state/state-dir.ts';
 import { linkDownloads } from '../support/downloads.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { runProcess } from './measure.ts';
@@ -14,17 +18,24 @@ export interface Bench {
   /** The environment that finds its clusters. */
   readonly env: NodeJS.ProcessEnv;
   snapshot(name: string): Promise<Snapshot>;
+  password(name: string): string;
   leader(name: string): Promise<Leader>;
   /** `work` with a cluster of `nodes` that is gone afterwards, whatever happened. */
   withCluster<T>(nodes: number, work: (name: string) => Promise<T>, ...upArgs: readonly string[]): Promise<T>;
 }
 
+/** A port on 127.0.0.1. The peers that a benchmark starts have no password. */
+export interface Target {
+  readonly port: number;
+  readonly password?: string;
+}
+
 export interface Leader {
   readonly pid: number;
   /** Its link's, which clients use. */
-  readonly clientPort: number;
+  readonly client: Target;
   /** Its own. */
-  readonly directPort: number;
+  readonly direct: Target;
 }
 
 /** Runs `work` with the package in `root`, and removes its state directory. */
@@ -53,15 +64,20 @@ export async function withBench<T>(root: string, work: (bench: Bench) => Promise
   };
   const snapshot: Bench['snapshot'] = async (name) =>
     JSON.parse(await replab('status', '-c', name)) as Snapshot;
+  const password: Bench['password'] = (name) => {
+    const state = join(dir, 'replab');
+    return derivePassword(recordOrThrow(readRecord(clusterDir(state, name)), name, state).token);
+  };
   const leader: Bench['leader'] = async (name) => {
     const { nodes } = await snapshot(name);
     const found = nodes.find(({ role }) => role === 'leader');
     const { pid = null, address } = found ?? {};
     if (pid === null || !address?.client || !address.direct) throw new Error(`${name} has no leader`);
-    return { pid, clientPort: portOf(address.client), directPort: portOf(address.direct) };
+    const targetAt = (at: string): Target => ({ port: portOf(at), password: password(name) });
+    return { pid, client: targetAt(address.client), direct: targetAt(address.direct) };
   };
   try {
-    return await work({ replab, program, env, snapshot, leader, withCluster });
+    return await work({ replab, program, env, snapshot, password, leader, withCluster });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

@@ -44,8 +44,8 @@ async function measure(
   const rounds = await repeat(runs, async () => {
     const each = [];
     for (const { peer } of targets) {
-      const one = await redisBenchmark(peer.port, { test: 'ping_mbulk', clients: 1, forMs });
-      const many = await redisBenchmark(peer.port, { test: 'ping_mbulk', clients: 50, forMs });
+      const one = await redisBenchmark(peer, { test: 'ping_mbulk', clients: 1, forMs });
+      const many = await redisBenchmark(peer, { test: 'ping_mbulk', clients: 50, forMs });
       const before = peer.cpuSeconds();
       const gigabytes = await carry(peer.port);
       const cpu = (peer.cpuSeconds() - before) / gigabytes;

@@ -21,7 +21,7 @@ export function joinAt(megabytes: number): (bench: Bench, runs: number) => Promi
   const keys = megabytes * keysPerMegabyte;
   return (bench, runs) =>
     bench.withCluster(1, async (name) => {
-      const leader = openResp(`127.0.0.1:${(await bench.leader(name)).directPort}`);
+      const leader = openResp(`127.0.0.1:${(await bench.leader(name)).direct.port}`, bench.password(name));
       for (let first = 0; first < keys; first += keysPerMegabyte)
         await Promise.all(Array.from({ length: keysPerMegabyte }, (_, i) => write(leader, first + i)));
       const results = await repeat(megabytes >= 1000 ? Math.min(runs, 3) : runs, async () => {

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import type { Target } from './cluster.ts';
 
 export interface LoadOptions {
   readonly clients: number;
@@ -20,8 +21,8 @@ const keys = 10_000;
 const value = 'v'.repeat(100);
 
 /** SETs in RESP to one node for a while. Rejects on the first that is not answered `+OK`. */
-export async function load(port: number, options: LoadOptions): Promise<LoadResult> {
-  const sockets = await Promise.all(Array.from({ length: options.clients }, () => open(port)));
+export async function load(target: Target, options: LoadOptions): Promise<LoadResult> {
+  const sockets = await Promise.all(Array.from({ length: options.clients }, () => openClient(target)));
   const latencyMs: number[] = [];
   const start = performance.now();
   await Promise.all(
@@ -32,9 +33,13 @@ export async function load(port: number, options: LoadOptions): Promise<LoadResu
   return { perSecond: (latencyMs.length * (options.pipeline ?? 1) * 1000) / tookMs, latencyMs };
 }
 
-async function open(port: number): Promise<Socket> {
+/** Connects, and logs in. */
+export async function openClient({ port, password }: Target): Promise<Socket> {
   const socket = connect({ host: '127.0.0.1', port, noDelay: true });
   await once(socket, 'connect');
+  if (password === undefined) return socket;
+  socket.write(`AUTH ${password}\r\n`);
+  await once(socket, 'data');
   return socket;
 }
 

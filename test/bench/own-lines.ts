@@ -69,7 +69,7 @@ async function measureLine(
   const beforeMs = readProcessorMs(pid);
   const reply = await ask(
     address,
-    `{"id":1,"body":{"type":"write","key":"${key}","value":${key === 'port' ? value : 1}}}`,
+    `${bench.password(name)}\n{"id":1,"body":{"type":"write","key":"${key}","value":${key === 'port' ? value : 1}}}`,
   );
   const [node] = (await bench.snapshot(name)).nodes;
   if (!reply.startsWith('{"id":1,"body":{"type":"write_ok"') || (key === 'state' && node!.keys !== 1))

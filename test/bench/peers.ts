@@ -55,7 +55,7 @@ export async function startReplicatedRedis(durability: Durability): Promise<Pick
     const { port } = peers[0]!;
     for (let i = 0; i < 2; i += 1) peers.push(await startRedis(...args, '--replicaof', `127.0.0.1 ${port}`));
     // Both have synchronised once they acknowledge a write.
-    await load(port, { clients: 1, forMs: 1, waitFor: 2 });
+    await load({ port }, { clients: 1, forMs: 1, waitFor: 2 });
     return { port, stop };
   } catch (error) {
     await stop();

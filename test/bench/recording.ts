@@ -4,7 +4,7 @@ import { readRecord } from '../../src/cluster/state/cluster-record.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { runClients } from './clients.ts';
-import type { Bench } from './cluster.ts';
+import type { Bench, Target } from './cluster.ts';
 import { load } from './load.ts';
 import { repeat, type Figure } from './measure.ts';
 import { cpuSecondsOf } from './peers.ts';
@@ -99,10 +99,10 @@ async function compare(
 }
 
 function writeAtLeader(bench: Bench, clients: number): Work {
-  const ports = new Map<string, number>();
+  const leaders = new Map<string, Target>();
   return async (name) => {
-    if (!ports.has(name)) ports.set(name, (await bench.leader(name)).clientPort);
-    const { perSecond, latencyMs } = await load(ports.get(name)!, { clients, forMs });
+    if (!leaders.has(name)) leaders.set(name, (await bench.leader(name)).client);
+    const { perSecond, latencyMs } = await load(leaders.get(name)!, { clients, forMs });
     return { operations: latencyMs.length, ms: (1000 * latencyMs.length) / perSecond };
   };
 }

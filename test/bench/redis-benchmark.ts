@@ -1,3 +1,4 @@
+import type { Target } from './cluster.ts';
 import { runProcess } from './measure.ts';
 
 export interface BenchmarkOptions {
@@ -18,19 +19,19 @@ export interface BenchmarkResult {
 const rates = new Map<string, number>();
 
 /** redis-benchmark on a port: the same program for both sides. */
-export async function redisBenchmark(port: number, options: BenchmarkOptions): Promise<BenchmarkResult> {
-  const key = JSON.stringify([port, options]);
-  const rate = rates.get(key) ?? (await warm(port, options));
+export async function redisBenchmark(target: Target, options: BenchmarkOptions): Promise<BenchmarkResult> {
+  const key = JSON.stringify([target.port, options]);
+  const rate = rates.get(key) ?? (await warm(target, options));
   const requests = requestsFor(rate, options.forMs);
-  const result = await run(port, options, requests);
+  const result = await run(target, options, requests);
   rates.set(key, result.perSecond);
   return { ...result, requests };
 }
 
 /** The server runs for a while before the measurement, so that its compiler has finished. */
-async function warm(port: number, options: BenchmarkOptions): Promise<number> {
-  const { perSecond } = await run(port, options, 1000);
-  return (await run(port, options, requestsFor(perSecond, 2 * options.forMs))).perSecond;
+async function warm(target: Target, options: BenchmarkOptions): Promise<number> {
+  const { perSecond } = await run(target, options, 1000);
+  return (await run(target, options, requestsFor(perSecond, 2 * options.forMs))).perSecond;
 }
 
 function requestsFor(perSecond: number, forMs: number): number {
@@ -38,11 +39,27 @@ function requestsFor(perSecond: number, forMs: number): number {
 }
 
 async function run(
-  port: number,
+  target: Target,
   { test, clients, pipeline = 1, bytes = 100 }: BenchmarkOptions,
   requests: number,
 ): Promise<Omit<BenchmarkResult, 'requests'>> {
-  const args = ['-h', '127.0.0.1', '-p', port, '-t', test, '-c', clients, '-P', pipeline, '-d', bytes];
+  const { port, password } = target;
+  const login = password === undefined ? [] : ['-a', password];
+  const args = [
+    '-h',
+    '127.0.0.1',
+    '-p',
+    port,
+    ...login,
+    '-t',
+    test,
+    '-c',
+    clients,
+    '-P',
+    pipeline,
+    '-d',
+    bytes,
+  ];
   const printed = await runProcess(
     'redis-benchmark',
     [...args, '-n', requests, '-r', 10_000, '--csv'].map(String),

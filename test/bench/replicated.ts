@@ -48,9 +48,9 @@ async function besideDatabases(
   const commit = commitSettings[durability];
   const redis = await startReplicatedRedis(durability);
   const measureRedis = async (): Promise<number> => {
-    const { perSecond } = await measureSets(redis.port);
+    const { perSecond } = await measureSets(redis);
     // The work of the replicas must not fall into replab's round.
-    await load(redis.port, { clients: 1, forMs: 1, waitFor: 2 });
+    await load(redis, { clients: 1, forMs: 1, waitFor: 2 });
     return perSecond;
   };
   const measure = async (name: string) => {

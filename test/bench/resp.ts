@@ -1,11 +1,11 @@
-import type { Bench } from './cluster.ts';
+import type { Bench, Target } from './cluster.ts';
 import { repeat, type Figure } from './measure.ts';
 import { cpuSecondsOf, present, redisSettings, startRedis, type Durability, type Peer } from './peers.ts';
 import { redisBenchmark, type BenchmarkOptions } from './redis-benchmark.ts';
 
 const forMs = 800;
 
-type Server = Pick<Peer, 'port' | 'cpuSeconds'>;
+type Server = Target & Pick<Peer, 'cpuSeconds'>;
 
 /** GET and SET of 50 clients at the own port of a single node, beside redis-server. `hop` measures the proxy. */
 export async function resp(bench: Bench, runs: number): Promise<readonly Figure[]> {
@@ -18,8 +18,8 @@ export async function resp(bench: Bench, runs: number): Promise<readonly Figure[
   ] as const) {
     const redis = await startRedis(...redisSettings[durability].args);
     const measure = async (name: string): Promise<void> => {
-      const { directPort: port, pid } = await bench.leader(name);
-      const node = { port, cpuSeconds: () => cpuSecondsOf(pid) };
+      const { direct, pid } = await bench.leader(name);
+      const node = { ...direct, cpuSeconds: () => cpuSecondsOf(pid) };
       for (const test of tests)
         for (const pipeline of [1, 16])
           figures.push(
@@ -60,10 +60,10 @@ async function compare(
 
 /** Commands a second, and the processor time of the server for each: that hardly depends on what else runs here. */
 async function measureCost(
-  { port, cpuSeconds }: Server,
+  { cpuSeconds, ...target }: Server,
   options: BenchmarkOptions,
 ): Promise<{ readonly perSecond: number; readonly microseconds: number }> {
   const before = cpuSeconds();
-  const { perSecond, requests } = await redisBenchmark(port, options);
+  const { perSecond, requests } = await redisBenchmark(target, options);
   return { perSecond, microseconds: ((cpuSeconds() - before) * 1e6) / requests };
 }

@@ -13,7 +13,7 @@ import { withPlainCluster } from './plain-cluster.ts';
 /** The built-in nodes, beside as many bare Node.js processes. */
 export async function up(bench: Bench, runs: number): Promise<readonly Figure[]> {
   const timeReset = async (name: string): Promise<number> => {
-    await load((await bench.leader(name)).clientPort, { clients: 10, forMs: 200 });
+    await load((await bench.leader(name)).client, { clients: 10, forMs: 200 });
     return (await timed(() => bench.replab('reset', '-c', name))).ms;
   };
   const small = await repeat(runs, async () => ({
@@ -129,7 +129,7 @@ export async function memory(bench: Bench): Promise<readonly Figure[]> {
       return { name, unit: 'MB', values, beside };
     };
     const fresh = await measure('memory of a new node');
-    await load((await bench.leader(cluster)).clientPort, { clients: 50, forMs: 3000 });
+    await load((await bench.leader(cluster)).client, { clients: 50, forMs: 3000 });
     return [fresh, await measure('memory of a node after writes')];
   });
 }

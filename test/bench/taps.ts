@@ -108,14 +108,14 @@ async function withClients<T>(
   wire: WireProtocol,
   work: (clients: readonly Client[]) => Promise<T>,
 ): Promise<T> {
-  const { directPort } = await bench.leader(cluster);
+  const { direct } = await bench.leader(cluster);
   const url = new URL((JSON.parse(await bench.replab('url', '-c', cluster)) as { readonly url: string }).url);
   const proxies: Proxy[] = [];
   const clients: Client[] = [];
   try {
     for (const way of ways) {
       proxies.push(await startProxy({ workerUrl: new URL('../../dist/proxy.js', import.meta.url) }));
-      url.port = String(await openLink(proxies.at(-1)!, way, wire, directPort));
+      url.port = String(await openLink(proxies.at(-1)!, way, wire, direct.port));
       clients.push(await connectors[wire](url.href));
     }
     const result = await work(clients);

@@ -1,11 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { connect, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
+import { openClient } from './load.ts';
 import type { Size } from '../../src/app/tui/scene.ts';
 import { tryOr } from '../../src/lib/try-or.ts';
-import type { Bench } from './cluster.ts';
+import type { Bench, Target } from './cluster.ts';
 import { repeat, seriesOf, type Figure, type Series } from './measure.ts';
 
 /** The machine compiles what runs often in its first seconds. */
@@ -28,7 +28,7 @@ export async function watch(bench: Bench, runs: number): Promise<readonly Figure
     bench.withCluster(5, async (name) => {
       const screen = await openScreen(bench, name, { columns: 120, rows: 40 });
       try {
-        const writer = await steadyWrites((await bench.leader(name)).clientPort);
+        const writer = await steadyWrites((await bench.leader(name)).client);
         await bench.replab('isolate', '-c', name, 'n5');
         const busy = await screen.cost();
         writer.stop();
@@ -160,9 +160,8 @@ async function ended(child: ChildProcess): Promise<void> {
 }
 
 /** 200 writes a second, ten at a time, to as many keys as a screen has lines. */
-async function steadyWrites(port: number): Promise<{ stop(): void }> {
-  const socket: Socket = connect(port, '127.0.0.1');
-  await once(socket, 'connect');
+async function steadyWrites(target: Target): Promise<{ stop(): void }> {
+  const socket = await openClient(target);
   socket.resume();
   let written = 0;
   const timer = setInterval(() => {

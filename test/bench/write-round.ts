@@ -1,4 +1,4 @@
-import type { Bench } from './cluster.ts';
+import type { Bench, Target } from './cluster.ts';
 import { seriesOf, timed, type Figure, type Series } from './measure.ts';
 import { cpuSecondsOf } from './peers.ts';
 import { redisBenchmark, type BenchmarkResult } from './redis-benchmark.ts';
@@ -15,8 +15,8 @@ export interface WriteRound {
   readonly waitMs: number;
 }
 
-export function measureSets(port: number): Promise<BenchmarkResult> {
-  return redisBenchmark(port, { test: 'set', clients: roundClients, forMs: roundSeconds * 1000 });
+export function measureSets(target: Target): Promise<BenchmarkResult> {
+  return redisBenchmark(target, { test: 'set', clients: roundClients, forMs: roundSeconds * 1000 });
 }
 
 /** Warms the cluster, and returns a function that measures SET at the own port of its first node. */
@@ -26,7 +26,7 @@ export async function prepareWriteRounds(bench: Bench, name: string): Promise<()
   const cpuSeconds = (): number[] => nodes.map(({ pid }) => cpuSecondsOf(pid!));
   const round = async (): Promise<WriteRound> => {
     const before = cpuSeconds();
-    const { perSecond, requests } = await measureSets(port);
+    const { perSecond, requests } = await measureSets({ port, password: bench.password(name) });
     const { ms } = await timed(() => bench.replab('wait', 'converged', '-c', name, '--timeout', '2m'));
     const microseconds = cpuSeconds().map((after, index) => ((after - before[index]!) * 1e6) / requests);
     return { perSecond, microseconds, waitMs: ms };

@@ -1,4 +1,4 @@
-import type { Bench } from './cluster.ts';
+import type { Bench, Target } from './cluster.ts';
 import { load } from './load.ts';
 import { repeat, seriesOf, type Figure } from './measure.ts';
 import { present, redisSettings, startReplicatedRedis, type Durability } from './peers.ts';
@@ -24,7 +24,7 @@ export async function writes(bench: Bench, runs: number): Promise<readonly Figur
     try {
       for (const sync of ['none', '1', 'all'] as const) {
         const part = async (name: string): Promise<readonly Figure[]> =>
-          shaped(bench, name, redis.port, { sync, durability, runs });
+          shaped(bench, name, redis, { sync, durability, runs });
         figures.push(...(await bench.withCluster(3, part, '--sync', sync, '--durability', durability)));
       }
     } finally {
@@ -43,21 +43,21 @@ interface Setting {
 async function shaped(
   bench: Bench,
   name: string,
-  redisPort: number,
+  redis: Target,
   { sync, durability, runs }: Setting,
 ): Promise<readonly Figure[]> {
-  const { directPort: port } = await bench.leader(name);
+  const { direct } = await bench.leader(name);
   const figures: Figure[] = [];
   const waitFor = { none: undefined, 1: 1, all: 2 }[sync];
   for (const shape of shapes) {
-    const rate = async (at: number, wait?: number): Promise<number> => {
+    const rate = async (at: Target, wait?: number): Promise<number> => {
       if (sync === 'none') return (await redisBenchmark(at, { test: 'set', ...shape, forMs })).perSecond;
       return (await load(at, { ...shape, forMs, ...(wait === undefined ? {} : { waitFor: wait }) }))
         .perSecond;
     };
     const pairs = await repeat(Math.min(runs, 3), async () => ({
-      ours: await rate(port),
-      theirs: await rate(redisPort, waitFor),
+      ours: await rate(direct),
+      theirs: await rate(redis, waitFor),
     }));
     const by = `${shape.clients} client${shape.clients === 1 ? '' : 's'}, pipeline ${shape.pipeline}`;
     const what = `writes, sync ${sync}, ${durability}, ${by}`;

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -6,7 +6,7 @@ import { createRng } from '../../src/lib/rng.ts';
 import { maxKeyBytes, maxValueBytes } from '../../src/replication/requests/limits.ts';
 import { longLimit } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
-import { raw, talk } from './raw.ts';
+import { listeners, raw, talk } from './raw.ts';
 import { recordIn } from './remains.ts';
 import { reusedCluster } from './replab.ts';
 
@@ -84,28 +84,6 @@ describe('on every socket of a cluster', () => {
     expect(recordIn(env, 'c1')).toEqual(before);
   });
 });
-
-/** Ports on 127.0.0.1 that a process listens on: the links of a supervisor, replication among them. */
-function listeners(pid: number): readonly string[] {
-  if (process.platform !== 'linux') return [];
-  const own = new Set(
-    readdirSync(`/proc/${pid}/fd`).map((fd) => {
-      try {
-        return readlinkSync(`/proc/${pid}/fd/${fd}`);
-      } catch {
-        return '';
-      }
-    }),
-  );
-  return readFileSync('/proc/net/tcp', 'utf8')
-    .split('\n')
-    .slice(1)
-    .flatMap((line) => {
-      const fields = line.trim().split(/\s+/);
-      const isListening = fields[3] === '0A' && own.has(`socket:[${fields[9]}]`);
-      return isListening ? [`127.0.0.1:${Number.parseInt(fields[1]!.split(':')[1]!, 16)}`] : [];
-    });
-}
 
 test('keys and values at their bounds are taken, beyond them refused with the bound', async () => {
   const { ok, say } = await reused('--nodes', '2', '--sync', '1');

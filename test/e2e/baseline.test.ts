@@ -49,7 +49,7 @@ describe('the baseline', () => {
   });
 
   test('check blames the cluster for a stale read, but not for a value of the baseline', async () => {
-    const setUnrecorded = String.raw`const s = net.connect(new URL(process.env.REDIS_URL).port, "127.0.0.1"); s.on("data", () => s.destroy()).write("SET c 5\r\n")`;
+    const setUnrecorded = String.raw`const s = net.connect(new URL(process.env.REDIS_URL).port, "127.0.0.1"); s.on("data", () => s.destroy()).write("AUTH " + process.env.REDIS_PASSWORD + "\r\nSET c 5\r\n")`;
     const setup = `replab put a 7 && "${process.execPath}" -e '${setUnrecorded}'`;
     const { ok, say } = await cluster('--nodes', '2', '--setup', setup);
     expect(await ok('get', 'c')).toMatch(/^5/);

@@ -13,8 +13,8 @@ interface ChangeLine {
   readonly last: boolean;
 }
 
-async function runSql({ json }: Shell, ...transactions: readonly string[]): Promise<void> {
-  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
+async function runSql({ json, password }: Shell, ...transactions: readonly string[]): Promise<void> {
+  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!, password());
   for (const sql of transactions)
     expect(await redis.ask(['RL.SQL', sql], longLimitMs)).toMatchObject({ value: { kind: 'array' } });
   redis.close();

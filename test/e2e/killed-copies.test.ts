@@ -10,9 +10,9 @@ interface Status {
 }
 
 test('snapshots survive repeated SIGKILL of receiver and sender, under load', async () => {
-  const { ok, json, say } = await cluster('--sync', '1', '--log-keep', '20KB');
+  const { ok, json, say, password } = await cluster('--sync', '1', '--log-keep', '20KB');
   const value = 'x'.repeat(20_000);
-  const leader = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
+  const leader = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!, password());
   for (let i = 0; i < 100; i += 1)
     expect(await leader.ask(['SET', `k${i}`, value], longLimitMs)).toMatchObject({ value: { text: 'OK' } });
   leader.close();

@@ -11,7 +11,7 @@ const insertOrder = `insert into orders values (?, randomblob(3000));
   update total set orders = orders + 1`;
 
 test('a wal log keeps every acknowledged transaction through repeated SIGKILL', async () => {
-  const { ok, json } = await cluster('--log', 'wal', '--sync', '1', '--log-keep', '500KB');
+  const { ok, json, password } = await cluster('--log', 'wal', '--sync', '1', '--log-keep', '500KB');
   await ok(
     'sql',
     'create table orders (id text primary key, payload); create table total as select 0 as orders',
@@ -24,7 +24,7 @@ test('a wal log keeps every acknowledged transaction through repeated SIGKILL', 
   const insert = async (): Promise<boolean> => {
     const id = `order-${(sent += 1)}`;
     // A kill ends a connection for good.
-    const connection = openReplabConnection(nodes[leader]!.address.client!);
+    const connection = openReplabConnection(nodes[leader]!.address.client!, password());
     const isStored = isDone(
       await connection.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000),
     );

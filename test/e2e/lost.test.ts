@@ -10,7 +10,7 @@ import { cluster } from './replab.ts';
 /** n1 acknowledges a write of alice and one of a plain Redis client, which no follower receives. Then n2 leads. */
 async function strandWrites(...flags: readonly string[]) {
   const shell = await cluster('--nodes', '3', ...flags);
-  const { ok, json, say } = shell;
+  const { ok, json, say, password } = shell;
   const lost = async (): Promise<LostReport & { readonly exit: number }> => {
     const { exit, stdout } = await say(['lost', '--json']);
     return { ...(JSON.parse(stdout) as LostReport), exit };
@@ -19,7 +19,7 @@ async function strandWrites(...flags: readonly string[]) {
   await ok('wait', 'caught-up');
   await ok('partition', 'n1/n2,n3');
   await ok('put', 'x', 'mine', '--as', 'alice');
-  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
+  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!, password());
   await redis.ask(['SET', 'y', 'plain'], longLimitMs);
   redis.close();
   expect(await lost()).toMatchObject({ exit: 0, count: 0, complete: true });
@@ -101,7 +101,7 @@ test('--restore undoes no newer deletion, and writes a key back only once', asyn
 });
 
 test('--restore respects newer writes that changed nothing, and those of a lower epoch', async () => {
-  const { ok, say, json } = await cluster('--nodes', '2');
+  const { ok, say, json, password } = await cluster('--nodes', '2');
   await ok('put', 'same', 'old');
   await ok('wait', 'caught-up');
   await ok('isolate', 'n1');
@@ -113,7 +113,7 @@ test('--restore respects newer writes that changed nothing, and those of a lower
   await ok('del', 'recorded', 'other', '--at', 'n1');
   await ok('promote', 'n1', '--force');
   await ok('put', 'same', 'old');
-  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
+  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!, password());
   await redis.ask(['DEL', 'plain'], longLimitMs);
   redis.close();
   await ok('set', 'rejoin=keep');

@@ -59,7 +59,7 @@ describe('node add and node rm', () => {
     await own.ok('promote', 'n3');
     await own.ok('wait', 'caught-up');
     const [n1, n3] = (await statusOf(own)).nodes.map(({ address }) => address.clientAt['eu']!);
-    const client = openResp(n1!);
+    const client = openResp(n1!, own.password());
     expect(JSON.stringify(await client.ask(['SET', 'x', '1'], longLimitMs))).toContain(`n3 at ${n3}`);
     client.close();
     await own.ok('down', '--keep');

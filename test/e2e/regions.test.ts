@@ -100,7 +100,9 @@ describe('regions', () => {
       [n1!.client, n2!.client],
       [n1!.clientAt['ap'], n2!.clientAt['ap']],
     ] as const) {
-      expect(await talk(raw(asked!), 'SET x 4\r\nQUIT\r\n')).toContain(`the leader is n2 at ${named!}\r\n`);
+      expect(
+        await talk(raw(asked!), `AUTH ${new URL(await ok('url')).password}\r\nSET x 4\r\nQUIT\r\n`),
+      ).toContain(`the leader is n2 at ${named!}\r\n`);
     }
   });
 

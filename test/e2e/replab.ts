@@ -1,5 +1,9 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { derivePassword } from '../../src/cluster/servers/drivers/login.ts';
+import { onlyCluster, recordOrThrow } from '../../src/cluster/state/attach.ts';
+import { readRecord } from '../../src/cluster/state/cluster-record.ts';
+import { clusterDir } from '../../src/cluster/state/state-dir.ts';
 import { longLimitMs } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { atEnd, tempDir } from '../support/until.ts';
@@ -36,6 +40,8 @@ export interface Shell {
   /** As `ok` with `--json`: the document. */
   json<T = Record<string, unknown>>(name: string, ...args: readonly string[]): Promise<T>;
   start(args: readonly string[], options?: RunOptions): Started;
+  /** The password of its only cluster. */
+  password(): string;
 }
 
 export interface Started {
@@ -84,7 +90,12 @@ export function shell(stateHome = tempDir()): Shell {
   };
   const json = async <T>(name: string, ...args: readonly string[]): Promise<T> =>
     JSON.parse(await ok(name, '--json', ...args)) as T;
-  const own = { env, start, run, say, ok, json };
+  const password = (): string => {
+    const state = join(stateHome, 'replab');
+    const name = onlyCluster(state);
+    return derivePassword(recordOrThrow(readRecord(clusterDir(state, name)), name, state).token);
+  };
+  const own = { env, start, run, say, ok, json, password };
   atEnd(() => takeDown(own));
   return own;
 }

@@ -74,12 +74,12 @@ describe('report', () => {
   });
 
   test('the writes of other clients are no contradiction, their loss is named, and no password is', async () => {
-    const { ok, json, say } = await cluster('--nodes', '2');
+    const { ok, json, say, password } = await cluster('--nodes', '2');
     const file = join(tempDir(), 'run.html');
     await ok('load', ...'register --ops 20 --keys 1 --clients 1 --rate max'.split(' '));
     await ok('get', 'l1/k0');
     await ok('isolate', 'n1');
-    const n1 = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
+    const n1 = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!, password());
     await n1.ask(['SET', 'mine', 'precious'], longLimitMs).finally(() => n1.close());
     await ok('get', 'mine');
     await ok('promote', 'n2', '--force');

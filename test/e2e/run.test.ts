@@ -19,7 +19,7 @@ const firstLineOf = async ({ seen }: Started) => {
 test('the program has the streams, the arguments and the exit code, and can call replab', async () => {
   const own = shell();
   const text =
-    'cat; replab put x "$1" >/dev/null; replab get x; [ "$READ" = "$REPLICA_URL" ] && [ "$READ" = "redis://$REPLICA_HOST:$REPLICA_PORT" ] && [ "$READ" = "$(replab url --replicas)" ] && exit 42';
+    'cat; replab put x "$1" >/dev/null; replab get x; [ "$READ" = "$REPLICA_URL" ] && [ "$READ" = "redis://default:$REDIS_PASSWORD@$REPLICA_HOST:$REPLICA_PORT" ] && [ "$READ" = "$(replab url --replicas)" ] && exit 42';
   const ran = await own.run([...small, '--env', 'READ=replicas', ...script(text), 'sh', '2 S “a”'], {
     input: 'in\n',
     env: { PATH: '/usr/bin:/bin', REPLAB_CLUSTER: 'other' },

@@ -13,8 +13,8 @@ import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 const reused = reusedCluster();
 
 /** Runs each text as one transaction at n1. */
-async function write({ json }: Shell, ...transactions: readonly string[]): Promise<void> {
-  const connection = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
+async function write({ json, password }: Shell, ...transactions: readonly string[]): Promise<void> {
+  const connection = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!, password());
   for (const sql of transactions)
     expect(await connection.ask(['RL.SQL', sql], longLimitMs)).toMatchObject({ value: { kind: 'array' } });
   connection.close();

@@ -7,11 +7,13 @@ import { cluster } from './replab.ts';
 import { until } from '../support/until.ts';
 
 test('url names the cluster address, the link to a node, or the port of the node itself', async () => {
-  const { ok } = await cluster('--nodes', '2');
+  const { ok, password } = await cluster('--nodes', '2');
   const { address, nodes } = JSON.parse(await ok('status', '--json')) as Snapshot;
-  expect((await ok('url')).trim()).toBe(`redis://${address}`);
-  expect((await ok('url', 'n2')).trim()).toBe(`redis://${nodes[1]!.address.client}`);
-  expect((await ok('url', 'n2', '--direct')).trim()).toBe(`redis://${nodes[1]!.address.direct}`);
+  expect((await ok('url')).trim()).toBe(`redis://default:${password()}@${address}`);
+  expect((await ok('url', 'n2')).trim()).toBe(`redis://default:${password()}@${nodes[1]!.address.client}`);
+  expect((await ok('url', 'n2', '--direct')).trim()).toBe(
+    `redis://default:${password()}@${nodes[1]!.address.direct}`,
+  );
 });
 
 test('a silent address lets nothing through after a kill, and kept data keep it and the port', async () => {

@@ -21,6 +21,7 @@ export class Writers {
   readonly #pauseMs: number;
   readonly #running: readonly Promise<void>[];
   #stopped = false;
+  #password = '';
 
   constructor(dir: string, count: number, pauseMs: number) {
     this.#dir = dir;
@@ -61,7 +62,7 @@ export class Writers {
     }
     if (outcome.type === 'unknown') this.unknown += 1;
     else this.refused += 1;
-    return leaderAddress === null ? null : openReplabConnection(leaderAddress);
+    return leaderAddress === null ? null : openReplabConnection(leaderAddress, this.#password);
   }
 
   async #connect(): Promise<NodeConnection | null> {
@@ -69,11 +70,12 @@ export class Writers {
     if (client === null) return null;
     try {
       const signal = AbortSignal.timeout(1000);
+      this.#password = (await client.request('hello', {}, { signal })).password;
       const snapshot = await client.request('snapshot', { fresh: false }, { signal });
       const { leaders, nodes } = withLeaders(snapshot, 'leader');
       const led = leaders.find(({ newest }) => newest)?.id;
       const address = nodes.find(({ id }) => id === led)?.address.client ?? null;
-      return address === null ? null : openReplabConnection(address);
+      return address === null ? null : openReplabConnection(address, this.#password);
     } catch {
       return null;
     } finally {

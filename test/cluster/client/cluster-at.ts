@@ -20,6 +20,7 @@ export function clusterAt(
   const snapshot = (): Promise<Snapshot> => Promise.resolve(sample({ nodes }));
   return {
     name: 't1',
+    password: '',
     spec: {
       name: 't1',
       mode: 'single-leader',

@@ -19,7 +19,8 @@ const spec = {
   durability: 'normal',
 } as const;
 
-const hello: Handlers['hello'] = () => Promise.resolve({ spec, pid: 1 });
+const greeting = { spec, pid: 1, password: 'pw' };
+const hello: Handlers['hello'] = () => Promise.resolve(greeting);
 
 async function serve(handlers: Partial<Handlers> = {}) {
   const socketPath = join(tempDir(), 'c.sock');
@@ -66,7 +67,7 @@ describe('the control socket', () => {
     const ready = client.request('ready', {}, { onItem: ({ progress }) => void items.push(progress) });
     await expect(ready).rejects.toMatchObject({ code: 'not-ready', facts: { detail: 'n2 is slow' } });
     expect(items).toEqual(['one', 'two']);
-    expect(await client.request('hello', {})).toEqual({ spec, pid: 1 });
+    expect(await client.request('hello', {})).toEqual(greeting);
   });
 
   test('several requests of one connection are open at once', async () => {
@@ -86,7 +87,7 @@ describe('the control socket', () => {
     const stranger = await connect('another token altogether');
     await expect(stranger.request('hello', {})).rejects.toMatchObject({ code: 'wrong-token' });
     await stranger.closed;
-    expect(await (await connect()).request('hello', {})).toEqual({ spec, pid: 1 });
+    expect(await (await connect()).request('hello', {})).toEqual(greeting);
   });
 
   test.for([
@@ -104,7 +105,7 @@ describe('the control socket', () => {
       const { socketPath, connect } = await serve();
       const answer = JSON.parse(await rawTalk(socketPath, garbage)) as { error: { code: string } };
       expect(answer.error.code).toBe('bad-message');
-      expect(await (await connect()).request('hello', {})).toEqual({ spec, pid: 1 });
+      expect(await (await connect()).request('hello', {})).toEqual(greeting);
     },
   );
 
@@ -137,7 +138,7 @@ describe('the control socket', () => {
       code: 'internal',
       facts: { message: 'oops' },
     });
-    expect(await client.request('hello', {})).toEqual({ spec, pid: 1 });
+    expect(await client.request('hello', {})).toEqual(greeting);
   });
 
   test('closing the client aborts what it asked for', async () => {
@@ -169,7 +170,7 @@ describe('the control socket', () => {
     const ready = client.request('ready', {}, { signal: abort.signal });
     abort.abort(new ReplabError('interrupted'));
     await expect(ready).rejects.toMatchObject({ code: 'interrupted' });
-    expect(await client.request('hello', {})).toEqual({ spec, pid: 1 });
+    expect(await client.request('hello', {})).toEqual(greeting);
   });
 
   test('close answers what is open, and leaves the file at its path: it may be that of another by then', async () => {
@@ -210,7 +211,7 @@ describe('the control socket', () => {
     deaf.pause();
     deaf.write(`{"id":1,"token":"${token}","method":"events","params":{"after":0,"follow":true}}\n`);
     expect(await cutOff.promise).toBeLessThan(24 * 1024 * 1024);
-    expect(await (await connect()).request('hello', {})).toEqual({ spec, pid: 1 });
+    expect(await (await connect()).request('hello', {})).toEqual(greeting);
   });
 
   test('a file that a dead server left at its path is replaced', async () => {
@@ -220,7 +221,7 @@ describe('the control socket', () => {
     const server = await serveControl({ socketPath, token, handlers });
     onTestFinished(() => server.close());
     const client = await connectControl({ socketPath, token });
-    expect(await client.request('hello', {})).toEqual({ spec, pid: 1 });
+    expect(await client.request('hello', {})).toEqual(greeting);
     client.close();
   });
 });

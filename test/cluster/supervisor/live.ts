@@ -75,12 +75,18 @@ export async function eventsAfter(
 export async function ask(cluster: Pick<Launched, 'client'>, node: string, command: string): Promise<string> {
   const { client: address } = (await freshNode(cluster, node)).address;
   const [host, port] = address!.split(':');
+  const { password } = await cluster.client.request('hello', {});
   return await new Promise((resolve, reject) => {
-    const socket = createConnection(Number(port), host, () => socket.write(`${command}\r\n`));
-    socket.setEncoding('utf8');
-    socket.once('data', (data) => {
+    const socket = createConnection(Number(port), host, () =>
+      socket.write(`AUTH ${password}\r\n${command}\r\n`),
+    );
+    let replies = '';
+    socket.setEncoding('utf8').on('data', (data) => {
+      replies += String(data);
+      const [, reply] = /^\+OK\r\n(.*)\r\n/.exec(replies) ?? [];
+      if (reply === undefined) return;
       socket.destroy();
-      resolve(String(data).split('\r\n')[0]!);
+      resolve(reply);
     });
     socket.once('error', reject);
     socket.once('close', () => reject(new Error('closed without an answer')));

@@ -20,7 +20,7 @@ const whileItWaits = (...during: readonly string[]): Recipe => ({
 async function depose(user: User): Promise<void> {
   for (const line of ['put x 1', ...deposed]) await user.ok(line);
   const { nodes } = JSON.parse(await user.ok('status --json')) as SingleLeaderSnapshot;
-  const n1 = openResp(nodes[0]!.address.direct!);
+  const n1 = openResp(nodes[0]!.address.direct!, new URL(await user.ok('url')).password);
   const preface = ['RL.SESSION', 'alice', 'EPOCH', nodes[1]!.epoch!.text];
   await n1.ask(['RL.PUT', 'x', '2'], longLimitMs, [preface]);
   n1.close();

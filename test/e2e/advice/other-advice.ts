@@ -114,7 +114,7 @@ const leaderless = '--mode leaderless';
 /** As many users as a key has versions write it, and none has read it. */
 async function writeApart(user: User): Promise<void> {
   const { nodes } = JSON.parse(await user.ok('status --json')) as Snapshot;
-  const n1 = openResp(nodes[0]!.address.direct!);
+  const n1 = openResp(nodes[0]!.address.direct!, new URL(await user.ok('url')).password);
   for (let i = 0; i < 64; i += 1)
     await n1.ask(['RL.PUT', 'x', `${i}`], longLimitMs, [['RL.SESSION', `user${i}`]]);
   n1.close();

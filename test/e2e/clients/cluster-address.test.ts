@@ -7,7 +7,12 @@ import { isLinux } from '../../support/missing.ts';
 import { until } from '../../support/until.ts';
 import { cluster } from '../replab.ts';
 
-const dialAddress = (address: string): Promise<End> => dial(Number(address.split(':')[1]));
+/** Opens a plain socket, and logs in. */
+async function dialAddress(address: string, password: string): Promise<End> {
+  const end = await dial(Number(address.split(':')[1]));
+  expect(await ask(end, `AUTH ${password}`)).toBe('+OK\r\n');
+  return end;
+}
 
 /** Sends a command over a plain socket, and returns the answer. */
 async function ask({ socket, received }: End, line: string): Promise<string> {
@@ -19,11 +24,11 @@ async function ask({ socket, received }: End, line: string): Promise<string> {
 }
 
 test('ioredis, node-redis and a plain socket follow a killed leader, and then an isolated one', async () => {
-  const { ok, json } = await cluster('--preset', 'consensus');
+  const { ok, json, password } = await cluster('--preset', 'consensus');
   const address = (await json<Snapshot>('status')).address!;
   expect(await ok('status')).toContain(`cluster address ${address}\n`);
-  const io = new Redis(`redis://${address}`);
-  const redis = createClient({ url: `redis://${address}` });
+  const io = new Redis((await ok('url')).trim());
+  const redis = createClient({ url: (await ok('url')).trim() });
   // Both clients report each lost connection.
   io.on('error', () => undefined);
   redis.on('error', () => undefined);
@@ -32,7 +37,7 @@ test('ioredis, node-redis and a plain socket follow a killed leader, and then an
     redis.destroy();
   });
   await redis.connect();
-  let plain = await dialAddress(address);
+  let plain = await dialAddress(address, password());
   const countAll = async () => [await ask(plain, 'INCR n'), await io.incr('n'), await redis.incr('n')];
   const replaceLeader = async (fault: string): Promise<void> => {
     const noticed = [io, redis].map(
@@ -41,7 +46,7 @@ test('ioredis, node-redis and a plain socket follow a killed leader, and then an
     await ok(fault, '@leader');
     await Promise.all(noticed);
     await until('the end of the plain connection', () => plain.closed || plain.ended);
-    plain = await dialAddress(address);
+    plain = await dialAddress(address, password());
   };
 
   expect(await countAll()).toEqual([':1\r\n', 2, 3]);
@@ -54,7 +59,7 @@ test('ioredis, node-redis and a plain socket follow a killed leader, and then an
 });
 
 test('each shard has an address for each region, which uses the link from there to its leader', async () => {
-  const { ok, json } = await cluster(
+  const { ok, json, password } = await cluster(
     '--nodes',
     '2',
     '--shards',
@@ -68,7 +73,7 @@ test('each shard has an address for each region, which uses the link from there 
   expect([address, addresses.length]).toEqual([null, 6]);
   const own = addresses.find(({ shard, region }) => shard === 1 && region === 'eu')!.address;
   const findLinks = async (): Promise<readonly string[]> => {
-    await ask(await dialAddress(own), 'PING');
+    await ask(await dialAddress(own, password()), 'PING');
     const { links } = await json<Snapshot>('status');
     const used = links.filter(({ from, connections }) => from.startsWith('client') && connections > 0);
     return used.map(({ from, to }) => `${from}:${to}`);
@@ -79,21 +84,21 @@ test('each shard has an address for each region, which uses the link from there 
 });
 
 test('without a leader, the address leads to a node that runs', async () => {
-  const { ok, json } = await cluster('--mode', 'leaderless');
+  const { ok, json, password } = await cluster('--mode', 'leaderless');
   const address = (await json<Snapshot>('status')).address!;
-  expect(await ask(await dialAddress(address), 'SET x 1')).toBe('+OK\r\n');
+  expect(await ask(await dialAddress(address, password()), 'SET x 1')).toBe('+OK\r\n');
   await ok('kill', 'n1');
-  expect(await ask(await dialAddress(address), 'GET x')).toBe('$1\r\n1\r\n');
+  expect(await ask(await dialAddress(address, password()), 'GET x')).toBe('$1\r\n1\r\n');
 });
 
 test('readers stay at a promoted follower or hear nothing from a dead one, until a reset', async () => {
-  const { ok, json } = await cluster('--nodes', '2', '--replica-address', 'stale');
+  const { ok, json, password } = await cluster('--nodes', '2', '--replica-address', 'stale');
   const address = new URL(await ok('url', '--replicas')).host;
-  const first = await dialAddress(address);
+  const first = await dialAddress(address, password());
   expect(await ask(first, 'SET a 1')).toMatch(/^-READONLY/);
   await ok('switchover');
   await ok('wait', 'caught-up');
-  const second = await dialAddress(address);
+  const second = await dialAddress(address, password());
   expect(await ask(first, 'SET a 1')).toBe('+OK\r\n');
   expect(await ask(second, 'SET a 1')).toMatch(/^-READONLY/);
   expect(await ok('status')).toContain('replica-address stale: connections stay · 1 reader at the leader\n');
@@ -102,7 +107,7 @@ test('readers stay at a promoted follower or hear nothing from a dead one, until
   await until('the reset of the reader at the leader', () => first.closed);
   await ok('pause', 'n1');
   await ok('kill', 'n1');
-  expect(await ask(await dialAddress(address), 'SET a 1')).toBe('+OK\r\n');
+  expect(await ask(await dialAddress(address, password()), 'SET a 1')).toBe('+OK\r\n');
   expect(await json('status')).toMatchObject({
     addressBehaviour: 'close',
     replicaAddressBehaviour: 'silent',
@@ -116,7 +121,7 @@ test('readers stay at a promoted follower or hear nothing from a dead one, until
 });
 
 test.runIf(isLinux())('TCP keepalive ends the connections to a blackhole', async () => {
-  const { ok, json } = await cluster(
+  const { ok, json, password } = await cluster(
     '--nodes',
     '2',
     '--address',
@@ -125,7 +130,9 @@ test.runIf(isLinux())('TCP keepalive ends the connections to a blackhole', async
     'blackhole',
   );
   const { address, replicaAddresses } = await json<Snapshot>('status');
-  const ends = await Promise.all([address!, replicaAddresses![0]!.address].map(dialAddress));
+  const ends = await Promise.all(
+    [address!, replicaAddresses![0]!.address].map((one) => dialAddress(one, password())),
+  );
   for (const end of ends) await ask(end, 'PING');
   await ok('kill', 'all');
   expect(await ok('status')).toContain('old connections lose all packets · 1 connection at an old leader');

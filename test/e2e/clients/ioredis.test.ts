@@ -13,8 +13,8 @@ interface Options {
   readonly retryStrategy?: () => number;
 }
 
-function connect(port: number, options: Options = {}): Redis {
-  const client = new Redis(port, '127.0.0.1', options);
+function connect(url: string, options: Options = {}): Redis {
+  const client = new Redis(url, options);
   // Connections are lost on purpose here, and the client tells of each.
   client.on('error', () => undefined);
   onTestFinished(() => client.disconnect());
@@ -30,8 +30,8 @@ async function refusal(answer: Promise<unknown>): Promise<string> {
 
 describe('ioredis', () => {
   test.each([2, 3] as const)('RESP %i: what a leader answers, and a follower', async (protocol) => {
-    const { port, ok } = await served();
-    const leader = connect(port('n1'), { protocol });
+    const { port, url, ok } = await served();
+    const leader = connect(url('n1'), { protocol });
     expect(await leader.ping()).toBe('PONG');
     expect(await leader.set('a', 'grüße 😀')).toBe('OK');
     expect(await leader.get('a')).toBe('grüße 😀');
@@ -59,7 +59,7 @@ describe('ioredis', () => {
 
     await ok('wait', 'caught-up');
     for (const id of ['n2', 'n3']) {
-      const follower = connect(port(id), { protocol });
+      const follower = connect(url(id), { protocol });
       expect(await follower.get('n')).toBe('41');
       expect(await refusal(follower.incr('n'))).toBe(
         `READONLY ${id} is a follower; the leader is n1 at 127.0.0.1:${port('n1')}`,
@@ -70,15 +70,15 @@ describe('ioredis', () => {
   });
 
   test('many at once: a pipeline, automatic pipelines, several clients', async () => {
-    const { port } = await served();
-    const plain = connect(port('n1'));
+    const { url } = await served();
+    const plain = connect(url('n1'));
     expect(await plain.pipeline().set('p', '1').incr('p').get('p').set('p', '1', 'NX').exec()).toEqual([
       [null, 'OK'],
       [null, 2],
       [null, '2'],
       [expect.objectContaining({ message: expect.stringMatching(/^ERR unsupported option 'NX'/) })],
     ]);
-    const clients = Array.from({ length: 5 }, () => connect(port('n1'), { enableAutoPipelining: true }));
+    const clients = Array.from({ length: 5 }, () => connect(url('n1'), { enableAutoPipelining: true }));
     const counts = await Promise.all(
       clients.flatMap((client) => Array.from({ length: 200 }, async () => client.incr('n'))),
     );
@@ -91,8 +91,8 @@ describe('ioredis', () => {
   });
 
   test('what is refused says so, and nothing of it happened', async () => {
-    const { port } = await served();
-    const client = connect(port('n1'));
+    const { url } = await served();
+    const client = connect(url('n1'));
     for (const multi of [client.multi(), client.multi({ pipeline: true })]) {
       expect(await refusal(multi.set('m', '1').incr('m').exec())).toMatch(/^EXECABORT nothing was executed/);
     }
@@ -107,8 +107,8 @@ describe('ioredis', () => {
   });
 
   test('an INCR whose outcome is unknown is told as such, and not sent again', async () => {
-    const { port, ok, ...shell } = await served('sync=all');
-    const client = connect(port('n1'));
+    const { url, ok, ...shell } = await served('sync=all');
+    const client = connect(url('n1'));
     expect(await client.incr('n')).toBe(1);
     await ok('set', ...impatient);
     await holdAcks({ ok, ...shell });
@@ -120,9 +120,9 @@ describe('ioredis', () => {
   });
 
   test('a node that was killed: the client finds it again when it is back, and another leads', async () => {
-    const { port, ok } = await served('sync=all');
-    const old = connect(port('n1'), { retryStrategy: () => 20 });
-    const next = connect(port('n2'));
+    const { port, url, ok } = await served('sync=all');
+    const old = connect(url('n1'), { retryStrategy: () => 20 });
+    const next = connect(url('n2'));
     expect(await old.set('a', '1')).toBe('OK');
     await ok('kill', 'n1');
     await until('the loss to be noticed', () => old.status !== 'ready');
@@ -139,9 +139,9 @@ describe('ioredis', () => {
   });
 
   test('no leader: CLUSTERDOWN, at once', async () => {
-    const { port, ok } = await served();
+    const { url, ok } = await served();
     await ok('kill', 'n1');
-    const client = connect(port('n2'));
+    const client = connect(url('n2'));
     await until('n2 to notice', async () => (await refusal(client.incr('n'))).startsWith('CLUSTERDOWN n2 '));
     expect(await client.get('n')).toBeNull();
   });
@@ -154,10 +154,10 @@ describe('ioredis', () => {
     ['by its defaults it is sent again, and counts twice', {}, 3],
     ['with maxRetriesPerRequest 0 it is not', { maxRetriesPerRequest: 0 }, 2],
   ])('the connection is lost under an INCR: %s', async (_, options, count) => {
-    const { port, ok, ...shell } = await served('sync=all', `write-timeout=${longLimit}`);
+    const { url, ok, ...shell } = await served('sync=all', `write-timeout=${longLimit}`);
     // The client gives up after 20 attempts, which have to outlast the restart of n1.
-    const client = connect(port('n1'), { retryStrategy: () => 1000, ...options });
-    const witness = connect(port('n1'));
+    const client = connect(url('n1'), { retryStrategy: () => 1000, ...options });
+    const witness = connect(url('n1'));
     expect(await client.incr('n')).toBe(1);
     await holdAcks({ ok, ...shell });
     const answer = client.incr('n').catch((error: unknown) => (error as Error).message);

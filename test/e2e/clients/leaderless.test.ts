@@ -12,9 +12,9 @@ const refusal = (answer: Promise<unknown>): Promise<string> =>
 
 describe('clients of Redis, where there is no leader', () => {
   test('ioredis: every node takes writes, and a SET leaves no sibling', async () => {
-    const { port, json } = await served();
+    const { url, json } = await served();
     const [one, two] = ['n1', 'n2'].map((id) => {
-      const client = new Redis(port(id), '127.0.0.1');
+      const client = new Redis(url(id));
       onTestFinished(() => client.disconnect());
       return client;
     }) as [Redis, Redis];
@@ -45,9 +45,9 @@ describe('clients of Redis, where there is no leader', () => {
   });
 
   test.skipIf(!installed([redisCli], 'on Debian: apt-get install redis-tools'))('redis-cli', async () => {
-    const { port } = await served();
+    const { url } = await served();
     const script = 'SET a 1\nSET a 2\nGET a\nEXISTS a\nDEL a\nGET a\n';
-    const { stdout } = spawnSync(redisCli, ['-p', String(port('n3'))], {
+    const { stdout } = spawnSync(redisCli, ['--no-auth-warning', '-u', url('n3')], {
       input: script,
       encoding: 'utf8',
     });

@@ -6,10 +6,11 @@ import { holdAcks, impatient, servedCluster } from './served.ts';
 
 const served = servedCluster();
 
-async function connect(port: number, RESP: 2 | 3 = 3) {
+async function connect(url: string, RESP: 2 | 3 = 3) {
   const client = createClient({
     RESP,
-    socket: { host: '127.0.0.1', port, reconnectStrategy: () => 20 },
+    url,
+    socket: { reconnectStrategy: () => 20 },
   });
   // Connections are lost on purpose here, and the client tells of each.
   client.on('error', () => undefined);
@@ -26,8 +27,8 @@ async function refusal(answer: Promise<unknown>): Promise<string> {
 
 describe('node-redis', () => {
   test.each([2, 3] as const)('RESP %i: what a leader answers, and a follower', async (version) => {
-    const { port, ok } = await served();
-    const leader = await connect(port('n1'), version);
+    const { port, url, ok } = await served();
+    const leader = await connect(url('n1'), version);
     expect(await leader.ping()).toBe('PONG');
     expect(await leader.echo('grüße')).toBe('grüße');
     expect(await leader.set('a', 'grüße 😀')).toBe('OK');
@@ -58,7 +59,7 @@ describe('node-redis', () => {
 
     await ok('wait', 'caught-up');
     for (const id of ['n2', 'n3']) {
-      const follower = await connect(port(id), version);
+      const follower = await connect(url(id), version);
       expect(await follower.get('n')).toBe('40');
       expect(await refusal(follower.incr('n'))).toBe(
         `READONLY ${id} is a follower; the leader is n1 at 127.0.0.1:${port('n1')}`,
@@ -69,8 +70,8 @@ describe('node-redis', () => {
   });
 
   test('many at once, from several clients', async () => {
-    const { port } = await served();
-    const clients = await Promise.all(Array.from({ length: 5 }, async () => connect(port('n1'))));
+    const { url } = await served();
+    const clients = await Promise.all(Array.from({ length: 5 }, async () => connect(url('n1'))));
     const counts = await Promise.all(
       clients.flatMap((client) => Array.from({ length: 200 }, async () => client.incr('n'))),
     );
@@ -82,8 +83,8 @@ describe('node-redis', () => {
   });
 
   test('what is refused says so, and nothing of it happened', async () => {
-    const { port } = await served();
-    const client = await connect(port('n1'));
+    const { url } = await served();
+    const client = await connect(url('n1'));
     expect(await refusal(client.multi().set('m', '1').incr('m').exec())).toMatch(
       /^ERR MULTI is not supported/,
     );
@@ -101,8 +102,8 @@ describe('node-redis', () => {
   });
 
   test('an INCR whose outcome is unknown is told as such, and not sent again', async () => {
-    const { port, ok, ...shell } = await served('sync=all');
-    const client = await connect(port('n1'));
+    const { url, ok, ...shell } = await served('sync=all');
+    const client = await connect(url('n1'));
     expect(await client.incr('n')).toBe(1);
     await ok('set', ...impatient);
     await holdAcks({ ok, ...shell });
@@ -114,9 +115,9 @@ describe('node-redis', () => {
   });
 
   test('a node that was killed: the client finds it again when it is back, and another leads', async () => {
-    const { port, ok } = await served('sync=all');
-    const old = await connect(port('n1'));
-    const next = await connect(port('n2'));
+    const { port, url, ok } = await served('sync=all');
+    const old = await connect(url('n1'));
+    const next = await connect(url('n2'));
     expect(await old.set('a', '1')).toBe('OK');
     await ok('kill', 'n1');
     await until('the loss to be noticed', () => !old.isReady);
@@ -133,9 +134,9 @@ describe('node-redis', () => {
   });
 
   test('the connection is lost under an INCR: it is told, and not sent again', async () => {
-    const { port, ok, ...shell } = await served('sync=all', `write-timeout=${longLimit}`);
-    const client = await connect(port('n1'));
-    const witness = await connect(port('n1'));
+    const { url, ok, ...shell } = await served('sync=all', `write-timeout=${longLimit}`);
+    const client = await connect(url('n1'));
+    const witness = await connect(url('n1'));
     expect(await client.incr('n')).toBe(1);
     await holdAcks({ ok, ...shell });
     const answer = refusal(client.incr('n'));

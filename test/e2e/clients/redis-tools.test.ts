@@ -23,10 +23,11 @@ async function run(program: string, args: readonly string[], input = ''): Promis
 }
 
 /** Types the lines into redis-cli on a terminal, each when it prompts for one; gives all that was to be seen. */
-async function type(port: number, lines: readonly string[]): Promise<string> {
+async function type(url: string, lines: readonly string[]): Promise<string> {
+  const { port, password } = new URL(url);
   // On a terminal that can do nothing it reads whole lines, so that what is seen is what it said.
   const child = spawn('script', ['-qec', `redis-cli -p ${port}`, '/dev/null'], {
-    env: { ...process.env, TERM: 'dumb' },
+    env: { ...process.env, TERM: 'dumb', REDISCLI_AUTH: password },
     stdio: 'pipe',
   });
   onTestFinished(() => void child.kill());
@@ -44,14 +45,14 @@ async function type(port: number, lines: readonly string[]): Promise<string> {
 }
 
 /** As redis-cli does when its output is no terminal: one reply a line, no decoration. */
-function cli(port: number, ...args: readonly string[]): Promise<string> {
-  return run('redis-cli', ['-h', '127.0.0.1', '-p', String(port), ...args]);
+function cli(url: string, ...args: readonly string[]): Promise<string> {
+  return run('redis-cli', ['--no-auth-warning', '-u', url, ...args]);
 }
 
 describe.skipIf(!installed(['redis-cli'], redisTools))('redis-cli', () => {
   test.each([[[]], [['-3']]])('a command each, %j', async (flags: readonly string[]) => {
-    const { port, ok } = await served();
-    const leader = (...args: readonly string[]): Promise<string> => cli(port('n1'), ...flags, ...args);
+    const { port, url, ok } = await served();
+    const leader = (...args: readonly string[]): Promise<string> => cli(url('n1'), ...flags, ...args);
     expect(await leader('PING')).toBe('PONG\n');
     expect(await leader('SET', 'a', 'grüße 😀')).toBe('OK\n');
     expect(await leader('GET', 'a')).toBe('grüße 😀\n');
@@ -64,34 +65,34 @@ describe.skipIf(!installed(['redis-cli'], redisTools))('redis-cli', () => {
     expect(await leader('CONFIG', 'GET', 'save')).toMatch(/^save *\n/);
     expect(await leader('INFO', 'replication')).toMatch(/^role:master\r$/m);
     await ok('wait', 'caught-up');
-    expect(await cli(port('n3'), ...flags, 'GET', 'n')).toBe('41\n');
-    expect(await cli(port('n3'), ...flags, 'INCR', 'n')).toBe(
+    expect(await cli(url('n3'), ...flags, 'GET', 'n')).toBe('41\n');
+    expect(await cli(url('n3'), ...flags, 'INCR', 'n')).toBe(
       `READONLY n3 is a follower; the leader is n1 at 127.0.0.1:${port('n1')}\n\n`,
     );
   });
 
   test('a script on its standard input', async () => {
-    const { port } = await served();
+    const { url } = await served();
     const script = 'SET a "b c"\nGET a\nINCR n\nNOPE\nINCR n\n';
-    const printed = await run('redis-cli', ['-p', String(port('n1'))], script);
+    const printed = await run('redis-cli', ['--no-auth-warning', '-u', url('n1')], script);
     expect(printed).toMatch(/^OK\nb c\n1\nERR unknown command 'NOPE'.*\n+2\n$/);
   });
 
   test('--pipe: thousands of commands in one go, and the count of what was refused', async () => {
-    const { port } = await served();
+    const { url } = await served();
     const sets = Array.from({ length: 5000 }, (_, i) => `SET key:${i} ${i}\r\n`).join('');
     const pipe = (id: string): Promise<string> =>
-      run('redis-cli', ['-p', String(port(id)), '--pipe'], `${sets}SET a 1 EX 5\r\n`);
+      run('redis-cli', ['--no-auth-warning', '-u', url(id), '--pipe'], `${sets}SET a 1 EX 5\r\n`);
     expect(await pipe('n1')).toMatch(/errors: 1, replies: 5001\nERR unsupported option 'EX'/);
-    expect(await cli(port('n1'), 'DBSIZE')).toBe('5000\n');
+    expect(await cli(url('n1'), 'DBSIZE')).toBe('5000\n');
     expect(await pipe('n2')).toMatch(/errors: 5001, replies: 5001\nREADONLY n2 is a follower/);
   });
 
   test('what is unknown is told as such', async () => {
     const shell = await served(...impatient);
     await holdAcks(shell);
-    expect(await cli(shell.port('n1'), 'INCR', 'n')).toMatch(/^UNKNOWN not-replicated \d+@n1\S*\/\d+ 1 /);
-    expect(await cli(shell.port('n1'), 'GET', 'n')).toBe('1\n');
+    expect(await cli(shell.url('n1'), 'INCR', 'n')).toMatch(/^UNKNOWN not-replicated \d+@n1\S*\/\d+ 1 /);
+    expect(await cli(shell.url('n1'), 'GET', 'n')).toBe('1\n');
   });
 });
 
@@ -99,8 +100,8 @@ describe.skipIf(!installed(['redis-cli', 'script'], `${redisTools} bsdutils`))(
   'redis-cli on a terminal',
   () => {
     test('prompts, and answers as it does for Redis', async () => {
-      const { port } = await served();
-      const shown = await type(port('n1'), [
+      const { url } = await served();
+      const shown = await type(url('n1'), [
         'set a 1',
         'incr a',
         'get none',
@@ -118,25 +119,14 @@ describe.skipIf(!installed(['redis-cli', 'script'], `${redisTools} bsdutils`))(
 );
 
 describe.skipIf(!installed(['redis-benchmark'], redisTools))('redis-benchmark', () => {
-  const benchmark = (port: number, ...args: readonly string[]): Promise<string> =>
-    run('redis-benchmark', [
-      '-h',
-      '127.0.0.1',
-      '-p',
-      String(port),
-      '-n',
-      '640',
-      '-r',
-      '500',
-      '--csv',
-      ...args,
-    ]);
+  const benchmark = (url: string, ...args: readonly string[]): Promise<string> =>
+    run('redis-benchmark', ['-u', url, '-n', '640', '-r', '500', '--csv', ...args]);
   const finished = (printed: string): readonly string[] =>
     [...printed.matchAll(/^"([^"]+)","\d+\.\d+"/gm)].map(([, name]) => name!);
 
   test.each([1, 16])('completes against a leader, %i commands at once', async (depth) => {
-    const { port, ok } = await served('sync=1');
-    const printed = await benchmark(port('n1'), '-t', 'set,get,incr', '-c', '20', '-P', String(depth));
+    const { url, ok } = await served('sync=1');
+    const printed = await benchmark(url('n1'), '-t', 'set,get,incr', '-c', '20', '-P', String(depth));
     expect(printed).not.toContain('Error');
     expect(finished(printed)).toEqual(['SET', 'GET', 'INCR']);
     await ok('wait', 'caught-up');
@@ -144,9 +134,9 @@ describe.skipIf(!installed(['redis-benchmark'], redisTools))('redis-benchmark', 
   });
 
   test('reads from a follower, and is told that it takes no writes', async () => {
-    const { port } = await served();
-    expect(finished(await benchmark(port('n2'), '-t', 'ping_mbulk,get'))).toEqual(['PING_MBULK', 'GET']);
-    expect(await benchmark(port('n2'), '-t', 'set')).toMatch(
+    const { url } = await served();
+    expect(finished(await benchmark(url('n2'), '-t', 'ping_mbulk,get'))).toEqual(['PING_MBULK', 'GET']);
+    expect(await benchmark(url('n2'), '-t', 'set')).toMatch(
       /Error from server: READONLY n2 is a follower; the leader is n1/,
     );
   });

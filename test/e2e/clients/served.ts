@@ -4,6 +4,8 @@ import { reusedCluster, type Shell } from '../replab.ts';
 /** A cluster, and where clients reach its nodes: by the links, as people do. */
 export interface Served extends Shell {
   port(id: string): number;
+  /** With the password. */
+  url(id: string): string;
 }
 
 /**
@@ -18,9 +20,11 @@ export function servedCluster(
     const shell = await reused(...flags);
     if (settings.length > 0) await shell.ok('set', ...settings);
     const { nodes } = await shell.json<Snapshot>('status');
+    const address = (id: string): string => nodes.find((node) => node.id === id)!.address.client!;
     return {
       ...shell,
-      port: (id) => Number(nodes.find((node) => node.id === id)!.address.client!.split(':')[1]),
+      port: (id) => Number(address(id).split(':')[1]),
+      url: (id) => `redis://default:${shell.password()}@${address(id)}`,
     };
   };
 }

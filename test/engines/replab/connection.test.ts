@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { password } from '../../node/process/resp-client.ts';
 import { openReplabConnection, type ReplabConnection } from '../../../src/engines/replab/connection.ts';
 import type { ClientOp, RequestParts } from '../../../src/cluster/client/node-connection.ts';
 import { formatPosition, parsePosition } from '../../../src/replication/log/position.ts';
@@ -7,7 +8,7 @@ import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-no
 import { longLimitMs } from '../../support/limits.ts';
 
 function speakTo(port: number): ReplabConnection {
-  const connection = openReplabConnection(`127.0.0.1:${port}`);
+  const connection = openReplabConnection(`127.0.0.1:${port}`, password);
   onTestFinished(() => connection.close());
   return connection;
 }

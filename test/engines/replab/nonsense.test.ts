@@ -23,6 +23,7 @@ const init = {
   type: 'init',
   cluster: 't',
   token: 'token-of-the-test',
+  password: 'open-sesame',
   storeOwner: 'owner-of-the-test',
   self: 'n1',
   members: ['n1'],

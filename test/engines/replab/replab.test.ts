@@ -38,6 +38,7 @@ function start(over: Partial<NodeInit> = {}): Started {
     type: 'init',
     cluster: 't',
     token: 'token-of-the-test',
+    password: 'open-sesame',
     storeOwner: 'owner-of-the-test',
     self: 'n1',
     members: ['n1'],

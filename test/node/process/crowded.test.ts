@@ -4,7 +4,7 @@ import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
 import { maxValueBytes } from '../../../src/replication/requests/limits.ts';
 import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { until } from '../../support/until.ts';
-import { respClient, type RespClient } from './resp-client.ts';
+import { anonymousClient, respClient, type RespClient } from './resp-client.ts';
 import { okOf, scriptedNode, type Asked } from './scripted-node.ts';
 
 const holdingWrites = ({ request: { op } }: Asked): Outcome | 'hold' =>
@@ -29,7 +29,7 @@ describe('a node with more clients than it can serve', () => {
 
     for (const client of clients) if (!client.closed()) client.write('SET x 1\r\n');
     await until('all to wait', () => asked.length === 3);
-    const refused = await respClient(clientPort);
+    const refused = await anonymousClient(clientPort);
     expect(await refused.ask('PING')).toMatch(/^-REFUSED overloaded it serves 3 clients at a time/);
     await until('its end', () => refused.closed());
     expect(node.report().dropped).toEqual({ 'too-many-clients': 2 });

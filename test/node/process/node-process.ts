@@ -12,7 +12,7 @@ import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { tempDir, until } from '../../support/until.ts';
 import type { TraceEvent } from '../../../src/replication/events/event.ts';
 import { forwarder, type Forwarder } from './forwarder.ts';
-import { respClient, type RespClient } from './resp-client.ts';
+import { password, respClient, type RespClient } from './resp-client.ts';
 
 type Told<T extends FromNode['type']> = Extract<FromNode, { type: T }>;
 
@@ -134,6 +134,7 @@ export async function testCluster(ids: readonly NodeId[], options: ModeOptions =
         type: 'init',
         cluster: 'c1',
         token: 'secret',
+        password,
         storeOwner: 'owner-of-the-test',
         self,
         members: ids,

@@ -1,8 +1,11 @@
 import { connect, type Socket } from 'node:net';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { RespReplyDecoder } from '../../../src/node/process/resp-reply.ts';
 import type { RespValue } from '../../../src/node/process/resp-value.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
+
+/** The password of the nodes that tests start without a supervisor. */
+export const password = 'open-sesame';
 
 export interface RespClient {
   readonly socket: Socket;
@@ -41,8 +44,16 @@ function plain(value: RespValue): Plain {
   }
 }
 
-/** A client that reads replies as they come. Ends with the test. */
+/** A client that has logged in. */
 export async function respClient(port: number): Promise<RespClient> {
+  const client = await anonymousClient(port);
+  expect(await client.ask('AUTH', password)).toBe('+OK');
+  (client.replies as Plain[]).pop();
+  return client;
+}
+
+/** A client that reads replies as they come. Ends with the test. */
+export async function anonymousClient(port: number): Promise<RespClient> {
   const decoder = new RespReplyDecoder();
   const replies: Plain[] = [];
   const waiting: ((reply: Plain) => void)[] = [];

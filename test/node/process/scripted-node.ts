@@ -1,4 +1,5 @@
 import { onTestFinished } from 'vitest';
+import { password } from './resp-client.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import type { NodeInit } from '../../../src/node/process/ipc.ts';
 import { Machine } from '../../../src/node/process/machine.ts';
@@ -22,6 +23,7 @@ export function initOf(changes: Partial<NodeInit> = {}): NodeInit {
     type: 'init',
     cluster: 'c1',
     token: 'secret',
+    password,
     storeOwner: 'owner-of-the-test',
     self: 'n1',
     members: ['n1'],
