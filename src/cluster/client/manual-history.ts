@@ -7,7 +7,6 @@
  * history, and so is each command without a user. Lines are appended whole, so that those of concurrent commands do not mix.
  */
 import {
-  appendFileSync,
   closeSync,
   constants,
   existsSync,
@@ -21,6 +20,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { appendLine } from '../os/append-line.ts';
 import { openFile } from '../os/open-file.ts';
 import { readRecord } from '../state/cluster-record.ts';
 import { errorTable } from '../control/errors/error-table.ts';
@@ -160,7 +160,7 @@ export class ManualHistory {
     // In nanoseconds since the history began.
     const time = Math.max(0, Math.round((this.#recordingMs() - this.#beganMs) * 1e6));
     const who = { process: this.process, ...(this.#as === null ? {} : { session: this.#as }) };
-    appendFileSync(file, `${JSON.stringify({ ...event, ...who, time })}\n`);
+    appendLine(file, JSON.stringify({ ...event, ...who, time }));
   }
 }
 

@@ -1,9 +1,11 @@
 /** The log of the command lines that have run on a cluster, in `logs/commands.ndjson`. */
-import { appendFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import * as v from 'valibot';
 import { join } from 'node:path';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { readRecord } from './cluster-record.ts';
+import { appendLine } from '../os/append-line.ts';
+import { openFile } from '../os/open-file.ts';
 import { readUserFile } from '../user-files/read.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
@@ -29,7 +31,9 @@ export function appendToCommandLog(dir: string, command: LoggedCommand): void {
   try {
     if (readRecord(dir).type !== 'record') return;
     const size = statSync(findFile(dir), { throwIfNoEntry: false })?.size ?? 0;
-    if (size < maxBytes) appendFileSync(findFile(dir), `${JSON.stringify(command)}\n`, { mode: 0o600 });
+    if (size >= maxBytes) return;
+    using file = openFile(findFile(dir), 'a', 0o600);
+    appendLine(file.fd, JSON.stringify(command));
   } catch {
     // The disk may be full or read-only.
   }

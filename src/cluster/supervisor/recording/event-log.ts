@@ -4,6 +4,7 @@ import type { EventFields, EventName, Exact } from '../../../replication/events/
 import { roundRecordingTime } from '../../../node/process/recording/recording-clock.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import { appendLine } from '../../os/append-line.ts';
 
 export interface EventLog {
   /** The number of the newest event; 0 before the first. */
@@ -47,7 +48,7 @@ export function openEventLog(path: string, nowMs: () => number, recordingMs = no
       last += 1;
       const event = { seq: last, tMs: Math.round(nowMs()), node, name, fields } as ClusterEvent;
       try {
-        writeSync(file, `${JSON.stringify({ ...event, axisMs: roundRecordingTime(recordingMs()) })}\n`);
+        appendLine(file, JSON.stringify({ ...event, axisMs: roundRecordingTime(recordingMs()) }));
       } catch {
         // A full disk must not end the cluster: the event is in memory, and the next line may fit again.
       }
