@@ -170,7 +170,7 @@ describe('the record of a cluster', () => {
     expect(await ok('get', 'x')).toBe('1\n');
     await ok('down', '--keep');
     write();
-    expect(await json('down')).toMatchObject({ ended: 0 });
+    expect(await json('down', '-c', 'c1')).toMatchObject({ ended: 0 });
     expect(isAlive(identity)).toBe(true);
   });
 });

@@ -47,6 +47,10 @@ describe('up and down', () => {
       exit: 4,
       stderr: expect.stringContaining('its data are kept'),
     });
+    expect(await say(['down'])).toMatchObject({
+      exit: 4,
+      stderr: expect.stringContaining('`replab down -c k`'),
+    });
     expect(await json('ls')).toMatchObject({ clusters: [{ name: 'k', state: 'kept' }] });
     expect(await say(['up', '-c', 'k', '--nodes', '3'])).toMatchObject({
       exit: 8,

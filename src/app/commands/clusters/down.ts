@@ -1,3 +1,4 @@
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { takeDownCluster } from '../../../cluster/state/take-down.ts';
 import { defineCommand } from '../command.ts';
@@ -12,7 +13,8 @@ export const downCommand = defineCommand({
   summary: 'stop a cluster and delete its data',
   notes: [
     "The command returns when all of the cluster's processes have exited. If any survive, it lists them and exits with 6.",
-    'It also deletes data persisted by --keep, and cleans up after a killed supervisor. An unresponsive supervisor is killed.',
+    'It deletes the data of a kept cluster only if you name that cluster, with -c or REPLAB_CLUSTER. Without a name, it exits with 4 and deletes nothing.',
+    'It also cleans up after a killed supervisor. An unresponsive supervisor is killed.',
   ],
   args: {},
   options: { keep: flag('keep the data for the next `replab up` with the same name') },
@@ -26,6 +28,10 @@ export const downCommand = defineCommand({
     const cluster = context.cluster ?? onlyCluster(context.root);
     const { root, signal, timeoutMs: withinMs, progress } = context;
     const read = readRecord(clusterDir(root, cluster));
+    // A script's cleanup often runs `down` once too often. The only cluster left is then one that the user has kept.
+    const isKept = read.type === 'record' && read.record.phase === 'kept';
+    if (isKept && context.cluster === null && !keep) throw new ReplabError('cluster-kept', { cluster });
+
     const wasAttached = read.type === 'record' && read.record.attached !== undefined;
     const { was, ended, event } = await takeDownCluster(root, cluster, {
       keep,
