@@ -45,8 +45,13 @@ const roleSelectors: Readonly<Record<string, string>> = Object.fromEntries(
 );
 
 const ofRegion = /^@region:([a-z][a-z0-9-]*)$/;
-/** `@follower.0` or `@follower.random`: one of the nodes that have a role. */
-const oneOfRole = /^@([a-z]+)\.(\d{1,4}|random)$/;
+
+/** Splits `@follower.1` or `@follower.random`, which is one of the nodes that have a role. `@follower` is `@follower.0`. */
+function splitOneOfRole(name: string): readonly [role: string | undefined, which: string | undefined] {
+  if (name === '@follower') return ['follower', '0'];
+  const [, role, which] = /^@([a-z]+)\.(\d{1,4}|random)$/.exec(name) ?? [];
+  return [role, which];
+}
 
 /** The forms of selectors, each with its meaning. */
 export const selectorForms: readonly (readonly [string, string])[] = [
@@ -112,7 +117,7 @@ export async function snapshotToSelect(
 /** The silent nodes that the selector `name` still waits for. If it has no match yet, these are all that may match. */
 function listAwaited(name: string, snapshot: Snapshot, waitedMs: number): readonly NodeView[] {
   const silent = listSilentCandidates(name, snapshot);
-  const [, role = name.slice(1), which] = oneOfRole.exec(name) ?? [];
+  const [role = name.slice(1), which] = splitOneOfRole(name);
   const neededRole = ofSides.test(name) ? 'leader' : role;
   const index = Number(which) || 0;
   const hasMatch = snapshot.health.shards.every(({ roles }) => roles[neededRole]?.[index] !== undefined);
@@ -129,7 +134,7 @@ const ofSides = /^@(minority|majority)$/;
 
 /** The silent nodes that the selector may match once they answer. */
 function listSilentCandidates(name: string, snapshot: Snapshot): readonly NodeView[] {
-  const [, role, which] = oneOfRole.exec(name) ?? [];
+  const [role, which] = splitOneOfRole(name);
   if (role === undefined && !Object.hasOwn(roleSelectors, name)) return [];
   const writers = listSilentWriters(snapshot);
   if (ofWriters.test(name)) return writers;
@@ -254,8 +259,9 @@ function pickOf(word: string): PickNodes | undefined {
   const [, region] = ofRegion.exec(word) ?? [];
   if (region !== undefined) return (snapshot) => listNodesInRegion(region, snapshot);
   if (Object.hasOwn(selectors, word)) return selectors[word]!.pick;
-  if (Object.hasOwn(roleSelectors, word)) return (snapshot) => rolesOf(snapshot)[word.slice(1)] ?? [];
-  const [, role = '', which = ''] = oneOfRole.exec(word) ?? [];
+  const [role = '', which = ''] = splitOneOfRole(word);
+  if (role === '' && Object.hasOwn(roleSelectors, word))
+    return (snapshot) => rolesOf(snapshot)[word.slice(1)] ?? [];
   if (!Object.hasOwn(roleSelectors, `@${role}`)) return undefined;
   return (snapshot, { rng }) => {
     const nodes = rolesOf(snapshot)[role] ?? [];

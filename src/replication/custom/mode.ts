@@ -17,7 +17,7 @@ export const customMode: ModeDescriptor<CustomStatus> & Pick<Mode, 'notes'> = {
   roles: {
     leader: 'the node that has printed the role leader, with the highest epoch',
     followers: 'all nodes that have printed the role follower',
-    follower: 'one of these',
+    follower: 'one of these, the first',
     minority: 'the first nodes, fewer than half of all',
     majority: 'all other nodes',
   },

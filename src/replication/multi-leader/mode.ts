@@ -28,7 +28,7 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   roles: {
     leaders: 'the leader of each region',
     followers: 'every follower that answers',
-    follower: 'the same',
+    follower: 'one of these, the first',
     minority: 'the largest minority',
     majority: 'all other nodes',
   },

@@ -46,7 +46,7 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
     leader: 'the leader of the highest epoch',
     'leader.old': 'every other node that still leads',
     followers: 'every follower that answers',
-    follower: 'the same',
+    follower: 'one of these, the first',
     lagging: 'every node that answers and lacks entries of the leader',
     minority: 'the largest minority, with the leader in it',
     majority: 'all other nodes, without the leader',

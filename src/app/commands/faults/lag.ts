@@ -85,11 +85,9 @@ function readArgs({ nodes, time }: LagArgs): LagArgs {
   return isTime ? { nodes: null, time: nodes } : { nodes, time };
 }
 
-const followerWords = ['@followers', '@follower'];
-
 /** With one leader, such a lag needs no nodes: it applies to the role, which may be empty for now. */
 function followsRole(word: string, { kind }: ClusterConnection): boolean {
-  return followerWords.includes(word) && 'leader' in kind.descriptor.roles;
+  return word === '@followers' && 'leader' in kind.descriptor.roles;
 }
 
 function chooseTarget(
@@ -101,5 +99,5 @@ function chooseTarget(
   if (word === '@all') return '@all';
   if (followsRole(word, cluster)) return '@followers';
   const nodes = selectNodes([word], snapshot, context);
-  return followerWords.includes(word) ? '@followers' : nodes.join();
+  return word === '@followers' ? word : nodes.join();
 }

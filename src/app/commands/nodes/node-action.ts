@@ -1,7 +1,12 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { snapshotToSelect, selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
+import {
+  markSelectors,
+  snapshotToSelect,
+  selectNodes,
+  selectorForms,
+} from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import type { NodeState } from '../../../replication/status/observer.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
@@ -74,8 +79,8 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {
         const snapshot = await snapshotToSelect(args.nodes, cluster);
-        const words = args.nodes.map((word) => narrowFollower(spec, word, cluster));
-        const nodes = meant(spec, words, snapshot, context);
+        refuseReturnOfFollower(spec, args.nodes, cluster);
+        const nodes = meant(spec, args.nodes, snapshot, context);
         const params = spec.params?.(options) ?? {};
         const answer = await cluster.request(
           'node',
@@ -112,14 +117,15 @@ async function findRemedies(spec: ActionCommand, cluster: ClusterConnection): Pr
   return spec.returns === true ? listRemedies(await cluster.recentSnapshot(), needsSetting) : [];
 }
 
-/** The selector `@follower` matches all followers. But who types `kill follower` means one, and not the majority. */
-function narrowFollower(
-  { action, returns }: ActionCommand,
-  word: string,
+/** After `kill follower`, `start follower` would choose another node, which runs, and so succeed without an effect. */
+function refuseReturnOfFollower(
+  { action }: ActionCommand,
+  words: readonly string[],
   { spec }: ClusterConnection,
-): string {
-  if (word !== 'follower' || regionNames(spec.regions).includes(word)) return word;
-  if (returns !== true) return '@follower.0';
+): void {
+  if (action !== 'start' && action !== 'resume') return;
+  const selectors = markSelectors(words.join(), regionNames(spec.regions)).split(',');
+  if (!selectors.includes('@follower')) return;
   throw usageError(
     action,
     `A node that is down or paused has no role. Name it, or run \`replab ${action} all\`.`,
