@@ -40,10 +40,9 @@ export function eachShard<S extends Snapshot>(snapshot: S): readonly S[] {
   return Array.from({ length: shardCount(snapshot) }, (_, shard) => ofShard(snapshot, shard));
 }
 
-/** The shards without a leader, if shard 0 has one. A command without `--shard` would then change the wrong shard. */
-export function listOverlookedShards({ health }: Snapshot): readonly number[] {
-  const vacant = health.shards
+/** The shards without a leader. A leader that has only missed a probe still counts. */
+export function listVacantShards({ health }: Snapshot): readonly number[] {
+  return health.shards
     .filter(({ writers, silentWriters = [] }) => writers.length + silentWriters.length === 0)
     .map(({ shard }) => shard);
-  return vacant.includes(0) ? [] : vacant;
 }

@@ -10,18 +10,23 @@ function replicaOf({ nodes }: SingleLeaderSnapshot, id: string, shard: number) {
 
 // x is in the first of two shards, y in the second.
 describe('up --shards 2', () => {
-  test('if only shard 1 has no leader, the advice names it, and `failover` warns before it takes shard 0', async () => {
-    const { ok, say, run } = await cluster('--shards', '2');
+  test('if only shard 1 has no leader, the advice names it and `failover` takes it; in doubt, it asks', async () => {
+    const { ok, say, json } = await cluster('--shards', '2');
+    const asksForShard = { exit: 3, stderr: expect.stringContaining('Name the shard') };
+    expect(await say(['failover'])).toMatchObject(asksForShard);
+    expect(await say(['promote', 'n3', '--force'])).toMatchObject(asksForShard);
+
     await ok('kill', 'n2');
     for (const flags of [[], ['--shard', '1']])
       expect((await say(['wait', 'leader', '--timeout', '1s', ...flags])).stderr).toMatch(
         /promote -c c1 n\d --shard 1/,
       );
 
-    const { exit, stdout, stderr } = await run(['failover', '--json']);
-    expect([exit, JSON.parse(stdout)]).toMatchObject([0, { shard: 0 }]);
-    expect(stderr).toMatch(/^warning: This command changes shard 0.*`--shard 1`/);
-    expect((await run(['switchover', '--shard', '0'])).stderr).not.toContain('warning');
+    expect(await say(['switchover'])).toMatchObject({ exit: 8 });
+    expect(await json('failover', '--to', 'follower')).toMatchObject({ shard: 1, node: 'n1' });
+
+    await ok('kill', 'n1');
+    expect(await say(['promote', 'n3'])).toMatchObject(asksForShard);
   });
 
   test('one leader’s link to a follower is cut: that shard lags there, and the other is current', async () => {

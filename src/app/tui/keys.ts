@@ -1,4 +1,4 @@
-import { listOverlookedShards } from '../../model/shard-view.ts';
+import { listVacantShards } from '../../model/shard-view.ts';
 import { viewNames, type ViewName } from '../text/view-names.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
 import { hasSteadyWrites } from './history.ts';
@@ -181,9 +181,10 @@ export const keyBindings: readonly Key[] = [
     footer: 'promote',
     isForLeader: true,
     press: seen(({ state, whole }) => {
-      const [shard] = listOverlookedShards(whole);
-      if (shard === undefined) return run(state, 'promote', state.selected);
-      return prompt(state, `promote ${state.selected} --shard ${shard}`);
+      // The picture is that of shard 0, so the user has to confirm any other choice.
+      const vacant = listVacantShards(whole);
+      if (vacant.every((shard) => shard === 0)) return run(state, 'promote', state.selected);
+      return prompt(state, `promote ${state.selected} --shard ${vacant[0]}`);
     }),
   },
   {

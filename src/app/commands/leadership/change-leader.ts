@@ -5,13 +5,16 @@
  * First it waits for the *silent* nodes that matter: they run, but have missed a status probe, as a busy leader may.
  */
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
+import { shardFor } from '../../../cluster/client/cluster-view.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { snapshotToSelect, selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { listOverlookedShards, ofShard, shardCount } from '../../../model/shard-view.ts';
+import { listVacantShards, ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
@@ -29,15 +32,15 @@ export function changeLeader(context: Context, asked: AskedChange): Promise<Comm
   const endMs = performance.now() + context.timeoutMs;
   return withCluster(context, async (cluster) => {
     const first = await snapshotToSelect([asked.node], cluster);
-    const shard = checkedShard(asked.shard ?? 0, first);
-    const node = asked.node === null ? null : selectNode(asked.node, first, context);
+    const shard = checkedShard(asked.shard ?? chooseShard(asked, first), first);
+    const node =
+      asked.node === null ? null : selectNode(asked.node, shardFor(asked.node, first, shard), context);
     const listAwaited = (seen: Snapshot) =>
       listSilentToAwait(ofShard(seen, shard), { ...asked, node }, cluster);
     const snapshot =
       listAwaited(first).length === 0
         ? first
         : await waitForSilentNodes(cluster, listAwaited, endMs - performance.now());
-    if (asked.shard === null) warnOfVacantShards(context, snapshot);
     const answer = await cluster.request('promote', { ...asked, node, shard }, relayProgress(context));
 
     const losses = await findLosses(cluster, snapshot);
@@ -95,12 +98,21 @@ export function changeLeader(context: Context, asked: AskedChange): Promise<Comm
   });
 }
 
-/** Without `--shard`, the command replaces the leader of shard 0, even if the user has just killed that of shard 1. */
-function warnOfVacantShards(context: Context, snapshot: Snapshot): void {
-  for (const shard of listOverlookedShards(snapshot))
-    context.warn(
-      `This command changes shard 0, which has a leader. Shard ${shard} has none: for that one, add \`--shard ${shard}\`.`,
-    );
+/** The shard of a command without `--shard`. Throws if a wrong guess could replace a healthy leader. */
+function chooseShard({ way, force }: AskedChange, snapshot: Snapshot): number {
+  if (shardCount(snapshot) === 1) return 0;
+  const vacant = listVacantShards(snapshot);
+  if (vacant.length === 1) return vacant[0]!;
+
+  // A handover loses no write, so it may have a default.
+  const isHandover = way !== 'failover' && !force;
+  if (vacant.length === 0 && isHandover) return 0;
+
+  const doubt =
+    vacant.length === 0
+      ? 'Every shard has a leader, and to replace one can lose writes'
+      : `The shards ${joinWithAnd(vacant.map(String))} have no leader`;
+  throw usageError(way ?? 'promote', `${doubt}. Name the shard, as in \`--shard ${vacant[0] ?? 0}\`.`);
 }
 
 /** The silent nodes that must answer before the leader changes. `snapshot` has only the shard in question. */

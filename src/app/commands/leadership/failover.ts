@@ -19,7 +19,7 @@ export const failoverCommand = defineCommand({
   options: {
     to: nodeOption('the new leader; the default is the follower with the longest log'),
     'kill-old': flag('kill the old leader first'),
-    shard: shardOption('the shard to fail over (default 0)'),
+    shard: shardOption('the shard to fail over; needed unless exactly one shard has no leader'),
   },
   effectCheck: () => ['status'],
   examples: [

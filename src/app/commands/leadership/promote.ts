@@ -11,11 +11,12 @@ export const promoteCommand = defineCommand({
     'If no leader is reachable, replab refuses to promote a node that is behind another reachable node, because the entries in between would be lost.',
     '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it learns of the new epoch, and discards its unreplicated entries (`replab lost` lists them).',
     "With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the election, and makes the reachable nodes' current disks the voters. Use it when a majority of the disks is lost; a majority of the nodes must still run, or the node steps down again. `--force` voids the guarantees of quorum failover.",
+    'The command asks for `--shard` if several shards have no leader. With `--force`, it also asks if each of several shards has one.',
     '`--json`: `from` is the leader that handed over, and `heldMs` is the write downtime. Both are null if no leader handed over.',
   ],
   args: { node: nodeArg },
   options: {
-    shard: shardOption('the shard to lead (default 0)'),
+    shard: shardOption('the shard to lead; the default is the one without a leader, else 0'),
     force: flag('promote the node immediately, even if entries are lost'),
   },
   effectCheck: () => ['status'],

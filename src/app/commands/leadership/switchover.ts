@@ -15,7 +15,7 @@ export const switchoverCommand = defineCommand({
   args: {
     node: optionalNode('the new leader; the default is the follower with the longest log'),
   },
-  options: { shard: shardOption('the shard to switch over (default 0)') },
+  options: { shard: shardOption('the shard to switch over; the default is 0 if every shard has a leader') },
   effectCheck: () => ['status'],
   examples: [
     { run: 'replab switchover', does: 'hand over to the most up-to-date follower' },
