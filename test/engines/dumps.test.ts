@@ -17,6 +17,10 @@ test.for([
   ['redis', 'set a 1\n"module" load x', '2: module writes no data'],
   ['replab', 'insert into sqlite_sequence (seq, name) values (1, 2)', '1: the built-in nodes take rows'],
   ['postgres', 'select 1;\n/* note\nselect 2;', '2: the comment has no end'],
+  ['replab', 'select 1;\n/* note\nselect 2;', '2: this comment has no end'],
+  ['mariadb', 'select 1\n/* note select 2', '2: this comment has no end'],
+  ['postgres', '--\n-- PostgreSQL database dump\n--\nselect 1;\n', '4: the dump lacks its last line'],
+  ['mariadb', '-- MariaDB dump 10.19\nselect 1;\n', '2: the dump lacks its last line, "-- Dump completed"'],
   ['redis', 'set a "b', '1: a quote is not closed'],
   ['redis', '*2\r\n$3\r\ndel\r\n$9\r\na\r\n', '1: the command is not valid RESP'],
 ] as const)('%s refuses before it sends anything: %j', async ([engine, text, refusal]) => {
@@ -27,23 +31,11 @@ test.for([
   ['postgres', "begin; select e'\\';', $a$;$$;$a$, a$b$ /* /* ; */ ; */; commit", 3],
   ['postgres', 'vacuum', 1],
   ['postgres', "select e'a' -- b\n  '\\';'; select e'a' '\\'", 2],
-  ['replab', 'select 1; /* this hides no statement', 1],
   ['mariadb', "use information_schema; select '\\';', 1--1 # ;\n, \\N", 2],
   ['mariadb', 'create procedure p() begin select 1; commit; end', 1],
   ['replab', "pragma  main.table_info(t); select '\\', [;]", 2],
 ] as const)('a file of plain SQL stays one request on %s: %j', async ([engine, text, length]) => {
   expect(await read(engine, text)).toMatchObject({ fitsRequest: true, statements: { length } });
-});
-
-test.for([
-  ['replab', 'select 1;\n/* note\nselect 2;'],
-  ['mariadb', 'select 1\n/* note select 2'],
-] as const)('on %s, a comment without an end hides statements with a warning', async ([engine, text]) => {
-  expect(await read(engine, text)).toMatchObject({
-    texts: ['select 1'],
-    fitsRequest: true,
-    fileWarnings: ['f, line 2: this comment has no end, so it hides the rest of the file.'],
-  });
 });
 
 test('comments have a limit of nesting, so that the memory has one', async () => {

@@ -120,6 +120,7 @@ export async function readDump(
     });
     mayBeRequest = false;
 
+    refusePart(file);
     if (!host.startsPrograms && file.programAt !== undefined)
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
     return addUpPart({ file: { ...file, toolWarnings, warnings: [...toolWarnings, ...file.warnings] } });
@@ -156,17 +157,23 @@ async function checkDump(
   const dump = step.value;
 
   const warnings: string[] = [];
-  const warn = (at: number, message: string): void =>
-    void warnings.push(`${file.source}, line ${findDumpLine(file.text, at)}: ${message}`);
   const mark = findDownMark(file.text, firstAt);
   if (mark !== null && mark.at < lastAt)
-    warn(
-      mark.at,
-      `\`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
+    warnings.push(
+      `${file.source}, line ${findDumpLine(file.text, mark.at)}: \`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
     );
-  if (dump.openCommentAt !== undefined)
-    warn(dump.openCommentAt, 'this comment has no end, so it hides the rest of the file.');
   return { ...file, dump, statementCount, programAt, warnings };
+}
+
+/** Throws DumpError for a file that would load without an error, but only in part. */
+function refusePart({ text, dump: { openCommentAt, missingEnd } }: DumpFile): void {
+  if (openCommentAt !== undefined)
+    throw new DumpError(openCommentAt, 'this comment has no end, so it hides the rest of the file');
+  if (missingEnd !== undefined)
+    throw new DumpError(
+      text.length - 1,
+      `the dump lacks its last line, "${missingEnd}", so it may be cut off. Dump it again, or add that line if it is whole`,
+    );
 }
 
 /** Finds the line of a DumpError. It throws any other error again, and `over-limit` for a statement that is too large. */

@@ -1,5 +1,5 @@
 /**
- * Tells the user which files of a folder `--init` loads, and which it skips. A skipped file that may hold data gets a warning
+ * Tells the user which files of a folder `--init` loads, and which it skips. A file that the folder's tool would skip too gets a warning
  * with the way to load it: "--init skips db/seed.sql, which is not a Flyway migration. To load it too, use
  * `--init db --init db/seed.sql`."
  */
@@ -11,13 +11,11 @@ import type { InitHost } from './host.ts';
 import { asNote, asWarning, type InitMessage } from './message.ts';
 import {
   hasUpperExtension,
-  listFiles,
+  programName,
   sqlName,
   sureDownName,
   type MigrationLayout,
 } from './migrations/folder.ts';
-
-const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 
 /** More files than these, of those that belong to a layout, would fill the screen. */
 const maxNamed = 8;
@@ -45,7 +43,7 @@ export function adviseTool(tool: string, sql: SqlDialect): string {
 
 /** The messages for a folder with the layout of a migration tool. */
 export function describeLayout(
-  { table, unused, isGuess, unsupported = [], warnings = [] }: MigrationLayout,
+  { table, unused, isGuess }: MigrationLayout,
   { path, tool, applied, leftOut }: FolderReport,
   options: InitOptions,
 ): readonly InitMessage[] {
@@ -53,10 +51,9 @@ export function describeLayout(
   // A skipped file belongs to the tool (such as a down migration), or may be a stray migration, or is something else.
   const classify = (name: string): 'ofTool' | 'stray' | 'other' => {
     if (unused?.test(name) === true) return 'ofTool';
-    return mayBeMigration.test(name) ? 'stray' : 'other';
+    return sqlName.test(name) || programName.test(name) ? 'stray' : 'other';
   };
-  const skipped = leftOut.filter((name) => !unsupported.includes(name));
-  const { ofTool = [], stray = [], other = [] } = Object.groupBy(skipped, classify);
+  const { ofTool = [], stray = [], other = [] } = Object.groupBy(leftOut, classify);
   const summary = `${ofTool.length} files such as ${ofTool[0]} (--json lists them)`;
   const named = [...other, ...(ofTool.length > maxNamed ? [summary] : ofTool)];
 
@@ -75,13 +72,12 @@ export function describeLayout(
       const comesFirst = /^\d/.test(name) && name < applied[0]!;
       return describeSkip(path, name, `is not a ${tool} migration${why}`, options, comesFirst);
     }),
-    ...unsupported.map((name) =>
-      asWarning(
-        `--init skips ${join(path, name)}, which only its tool can run. If the data need it, ${adviseTool(tool, sql)}.`,
-      ),
-    ),
-    ...warnings.map(asWarning),
   ];
+}
+
+/** Whether the path has an `--init` of its own. */
+export function isGiven(path: string, { paths }: InitOptions): boolean {
+  return paths.some((given) => resolve(given) === resolve(path));
 }
 
 /** A warning with the options that load the skipped path too. There is none if they do so already. */
@@ -89,15 +85,15 @@ function describeSkip(
   folder: string,
   name: string,
   why: string,
-  { paths, pathsGivenIn }: InitOptions,
+  options: InitOptions,
   comesFirst = false,
 ): readonly InitMessage[] {
+  const { paths, pathsGivenIn } = options;
   const skipped = join(folder, name);
-  if (paths.some((path) => resolve(path) === resolve(skipped))) return [];
+  if (isGiven(skipped, options)) return [];
   const warning = `--init skips ${skipped}, which ${why}.`;
   if (/\.sh$/i.test(name)) return [asWarning(`${warning} Run a script with --setup.`)];
-  if (sureDownName.test(name) || ![name, ...listFiles(skipped, 2)].some((file) => sqlName.test(file)))
-    return [asWarning(warning)];
+  if (sureDownName.test(name) || !sqlName.test(name)) return [asWarning(warning)];
 
   // The advice inserts the path after the folder and the files of it that are given already, or before the folder.
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));

@@ -49,8 +49,14 @@ export async function readInitFile(
   host.progress(`reading ${nameInput(path)}`);
   const given = await spoolInput(host, spool, path);
   const read = await readDump(host, spool, reader, given, { config, asTransaction, ...rules });
-  if ('refusal' in read)
-    throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal, read.mayBeRequest));
+  if ('refusal' in read) {
+    // The default advice suggests another engine, which helps only against a refusal by this engine's parser.
+    const plain = read.mayBeRequest
+      ? undefined
+      : 'Correct the file, or load the data with a command in --setup.';
+    const advice = adviseForLayout(kind, layout, read.refusal, read.mayBeRequest) ?? plain;
+    throw refuseInitFile(kind, read.refusal, advice);
+  }
   for (const warning of read.file.warnings) host.report(asWarning(warning));
   if (read.file.statementCount === 0) host.report(asWarning(`${read.file.source} contains no statement.`));
   return read.file;

@@ -7,13 +7,16 @@
  *     2_a.up.sql, 2_a.down.sql, 10_b.up.sql     golang-migrate   2_a.up.sql, then 10_b.up.sql
  *     schema.sql, data.sql, notes.txt           none             data.sql, then schema.sql
  *     schema.sql, rollback.sql                  none             none: the folder is refused
+ *     1_a.sql, 2_b.go                           goose            none: replab cannot run all of it
  */
 import { readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import {
   listFiles,
+  maxLevels,
   mayBeDownMigration,
   MigrationRefusal,
+  programName,
   sqlName,
   type Migration,
   type MigrationLayout,
@@ -27,10 +30,14 @@ import {
   adviseTool,
   describeLayout,
   describeScripts,
+  isGiven,
   type FolderReport,
   type InitOptions,
 } from './folder-messages.ts';
 import type { InitMessage } from './message.ts';
+
+/** docker-entrypoint-initdb.d unpacks these too. */
+const packedSqlName = /\.sql\.(?:xz|zst|bz2)$/i;
 
 /** The files of one `--init`. */
 export interface InitFiles {
@@ -57,6 +64,7 @@ export function listInitFiles(path: string, options: InitOptions): InitFiles {
   // Tell the user what runs, and what does not.
   const applied = new Set(chosen.flat().map(({ name }) => name));
   const leftOut = (layout?.names ?? names).filter((name) => !applied.has(name));
+  if (layout === null || layout.isGuess === true) refuseLeftOutScripts(path, leftOut, options);
   if (layout === null) return { sessions, messages: describeScripts(path, [...applied], leftOut, options) };
   const report = { path, tool: layout.tool, applied: [...applied], leftOut };
   return { sessions, layout, report, messages: describeLayout(layout, report, options) };
@@ -77,6 +85,11 @@ function findLayout(path: string, names: readonly string[], sql: SqlDialect): Mi
   const unreadable = layout?.names.find((name) => name.endsWith('/'));
   if (unreadable !== undefined)
     throw refuse(`${join(path, unreadable)} cannot be read, and may have migrations.`);
+  const [code] = layout?.unsupported ?? [];
+  if (code !== undefined)
+    throw refuse(
+      `Only ${layout!.tool} can run ${join(path, code)}, so --init would load a part of the schema. To get all of it, ${adviseTool(layout!.tool, sql)}${sql.isEmbedded ? ', or run it with --setup on a real engine' : ''}. To load only the SQL files, name them with one --init each.`,
+    );
   if (layout?.sessions.flat().length === 0)
     throw refuse(`${path} has the layout of ${layout.tool}, but no up migration in SQL.`);
   return layout;
@@ -101,6 +114,27 @@ function listScripts(path: string, names: readonly string[]): InitFiles['session
       `${join(path, down)} looks like a down migration, and replab cannot tell whether it should run. Move or rename it, name the files to load with one --init each, or run your migrations with --setup.`,
     );
   return scripts.map((name) => [{ name }]);
+}
+
+/** With no tool to say which files belong, a skipped `03_seed.sh` or `more/a.sql` may be a part of the data. */
+function refuseLeftOutScripts(folder: string, leftOut: readonly string[], options: InitOptions): void {
+  for (const name of leftOut) {
+    const path = join(folder, name);
+    const way = isGiven(path, options) ? null : adviseLoading(path);
+    if (way === null) continue;
+    throw refuse(`--init cannot run ${path}, so it would load only a part of ${folder}. ${way}`);
+  }
+}
+
+/** Null for a path that holds no script. */
+function adviseLoading(path: string): string | null {
+  const name = basename(path);
+  if (programName.test(name))
+    return 'Name the SQL files with one --init each, and run the rest with --setup.';
+  if (packedSqlName.test(name)) return 'Unpack that file, or pack it with gzip.';
+  if (listFiles(path, maxLevels).some((file) => sqlName.test(file)))
+    return 'Give that subfolder an --init of its own, or name the files to load with one --init each.';
+  return null;
 }
 
 function refuse(sentence: string): Error {

@@ -12,6 +12,7 @@ import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
 import { loadInitFiles, readInitFile } from './init-file.ts';
 import { listInitFiles, type InitFiles } from './init-folder.ts';
+import { hashInitFiles } from './kept-init.ts';
 import type { FolderReport } from './folder-messages.ts';
 
 /** The checked files of one `--init`. */
@@ -23,13 +24,18 @@ interface InitPath {
 
 type InitSetting = { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>;
 
-/** Reads and checks the files, which needs no cluster yet. Returns the function that loads them. `spool` keeps their bytes. */
+export interface CheckedInit {
+  readonly hash: string;
+  load(cluster: ClusterConnection): Promise<readonly FolderReport[]>;
+}
+
+/** Reads and checks the files, which needs no cluster yet. `spool` keeps their bytes. */
 export async function readInitPaths(
   host: InitHost,
   spool: Spool,
   given: readonly string[],
   setting: InitSetting,
-): Promise<(cluster: ClusterConnection) => Promise<readonly FolderReport[]>> {
+): Promise<CheckedInit> {
   const options = { paths: given, sql: setting.kind.engine.sql, pathsGivenIn: host.pathsGivenIn };
   const lists = given.map((path) => listInitFiles(path, options));
   for (const message of lists.flatMap(({ messages }) => messages)) host.report(message);
@@ -37,10 +43,13 @@ export async function readInitPaths(
   const paths: InitPath[] = [];
   for (const listed of lists) paths.push(await readInitPath(host, spool, listed, setting));
 
-  return async (cluster) => {
-    for (const { sessions, listed } of paths)
-      for (const files of sessions) await loadInitFiles(host, cluster, files, listed.layout);
-    return lists.flatMap(({ report }) => report ?? []);
+  return {
+    hash: hashInitFiles(paths.flatMap(({ sessions }) => sessions.flat().map(({ text }) => text))),
+    async load(cluster) {
+      for (const { sessions, listed } of paths)
+        for (const files of sessions) await loadInitFiles(host, cluster, files, listed.layout);
+      return lists.flatMap(({ report }) => report ?? []);
+    },
   };
 }
 

@@ -76,6 +76,8 @@ export const paths = {
   /** The disks to which `reset` returns. They are inside `nodes`, so they are removed with the nodes' data. */
   baseline: (dir: string): string => join(dir, 'nodes', 'baseline'),
   baselineDisk: (dir: string, node: NodeId): string => join(paths.baseline(dir), node),
+  /** The hash of the files of `--init` that the baseline has. */
+  initHash: (dir: string): string => join(paths.baseline(dir), 'init.sha256'),
   /** Contains the disks of a node, and its saved copies. */
   nodeDir: (dir: string, node: NodeId): string => join(dir, 'nodes', node),
   savedDisks: (dir: string, node: NodeId): string => join(dir, 'nodes', node, 'saved'),

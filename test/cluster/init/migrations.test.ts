@@ -101,9 +101,7 @@ test.for<readonly [Files, string]>([
   [['2_b.sql', '10_a.sql'], '10_a.sql|2_b.sql'],
   [['2_b.sql', '10_a.sql', 'seed.sql'], '10_a.sql|2_b.sql|seed.sql'],
   [['1_a.up.sql', '1_b.sql', 'seed.sql'], '1_a.up.sql|1_b.sql|seed.sql'],
-  [['schema.sql', '2020_old/up.sql'], 'schema.sql'],
   [['2_b.sql', '10_a.sql.gz'], '10_a.sql.gz|2_b.sql'],
-  [['schema.sql', 'migration/V1__a.sql', 'extra/up.sql'], 'schema.sql'],
 ])('another folder loads in the order of its names: %j', ([files, order]) => {
   expect(list(files)).toMatchObject({ order, said: expect.not.stringContaining('the layout of') });
 });
@@ -127,7 +125,15 @@ test.for<readonly [Files, string]>([
   [['V1__a.sql', ['V1__a.sql.conf', 'shouldExecute=${env}==test']], 'V1__a.sql.conf has a condition'],
   [['mysql/V1__a.sql', 'postgres/V1.0__a.sql'], 'V1.0__a.sql have the same version'],
   [['1_a.up.sql', '1_a.down.sql', '01_b.up.sql'], '1_a.up.sql have the same version'],
-  [['1_a.up.json'], 'no up migration in SQL'],
+  [['1_a.up.json'], '1_a.up.json, so --init would load a part'],
+  [[['1_a.sql', goose], '2_b.go'], '2_b.go, so --init would load a part'],
+  [['V1__a.sql', 'V2__B.java'], 'run Flyway itself with --setup'],
+  [['V1__a.sql', 'afterEachMigrateStatement.sql'], 'Statement.sql, so --init would load a part'],
+  [['1_a.sql', '2_b.js'], '2_b.js, so it would load only a part'],
+  [['a.sql', 'b.sh'], 'run the rest with --setup'],
+  [['a.sql', 'b.sql.zst'], 'b.sql.zst, so it would load only a part'],
+  [['schema.sql', '2020_old/up.sql'], '2020_old, so it would load only a part'],
+  [['schema.sql', 'migration/V1__a.sql'], 'Give that subfolder an --init of its own'],
   [['1_a.down.sql'], 'but no up migration'],
   [['1_a/migration.sql', '2_b/migration.ts'], '2_b has no migration.sql, but only migration.ts'],
   [[journal('0000_a')], 'lists 0000_a.sql, which does not exist'],
@@ -141,14 +147,21 @@ test.for<readonly [Files, string]>([
   expect(() => list(files)).toThrow(refusal);
 });
 
-test('a folder that may not load as its tool would gets a warning', () => {
-  expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
-  expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
-  expect(list(['seed.sql', 'migrations/1_a.sql']).said).toMatch(/ --init \S+\/migrations`\.$/);
+test('a migration of Flyway in the source code of the project is refused too', () => {
   const project = ['src/main/resources/db/V1__a.sql', 'src/main/java/db/V2__B.java'];
-  expect(list(project, 'src/main/resources/db').said).toMatch(
-    /warning: .*V2__B\.java looks like a migration in code/,
+  expect(() => list(project, 'src/main/resources/db')).toThrow(
+    /Only Flyway can run \S+\/src\/main\/java\/db\/V2__B\.java/,
   );
+});
+
+test('a subfolder with an --init of its own is not left out', () => {
+  const { root } = list(['db/a.sql', 'db/more/b.sql'], 'db/more');
+  const paths = [`${root}/db`, `${root}/db/more`];
+  expect(listInitFiles(paths[0]!, { paths, sql: {} }).messages).toEqual([]);
+});
+
+test('plain scripts whose numbers suggest another order get a warning', () => {
+  expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
 });
 
 test('a long list of down parts is counted, and the report has each name', () => {
@@ -193,28 +206,18 @@ test.for([
 });
 
 test.for([
-  [
-    "a;\nb '${user}';",
-    { hasPlaceholders: true },
-    ['a', "b '${user}'"],
-    '2: Flyway would replace the placeholder ${user}',
-  ],
-  [
-    `${goose}-- +goose ENVSUB ON\nb '$HOME';`,
-    {},
-    ["b '$HOME'"],
-    '3: goose would replace the placeholder $HOME',
-  ],
-  ['a;\n-- +goose Down\nb;', { markedBy: 'goose' }, ['a'], 'lacks the line `-- +goose Up`'],
-] as const)(
-  'a file that its tool would change or refuse loads with a warning: %j',
-  async ([text, rules, texts, warning]) => {
-    expect(await readDump('postgres', text, rules)).toMatchObject({
-      texts,
-      fileWarnings: [expect.stringContaining(warning)],
-    });
-  },
-);
+  ["a;\nb '${user}';", { hasPlaceholders: true }, '2: Flyway would replace the placeholder ${user}'],
+  [`${goose}-- +goose ENVSUB ON\nb '$HOME';`, {}, '3: goose would replace the placeholder $HOME'],
+] as const)('a placeholder is refused: %j', async ([text, rules, refusal]) => {
+  expect(await readDump('postgres', text, rules)).toContain(refusal);
+});
+
+test('a file without the up mark of its tool loads with a warning', async () => {
+  expect(await readDump('postgres', 'a;\n-- +goose Down\nb;', { markedBy: 'goose' })).toMatchObject({
+    texts: ['a'],
+    fileWarnings: [expect.stringContaining('lacks the line `-- +goose Up`')],
+  });
+});
 
 test('a refusal names the line of a migration', async () => {
   expect(await readDump('postgres', `${dbmate}a;\n-- migrate:down\nb;\n${dbmate}\\! id`)).toContain(
@@ -240,12 +243,10 @@ test.for<readonly [Files, string, RegExp]>([
     '1_a.sql',
     /2_b\.SQL, .* lower-case/,
   ],
-  [[['1_a.sql', goose], '2_b.go'], '1_a.sql', /warning: .*2_b\.go, which only its tool/],
-  [['V1__a.sql', 'V2__B.java'], 'V1__a.sql', /warning: .*java, which only its tool/],
   [
-    ['V1__a.sql', 'afterEachMigrateStatement.sql'],
-    'V1__a.sql',
-    /warning: .*Statement\.sql, which only its tool/,
+    [['1_a.sql', goose], '1_a_test.go', 'migrate.sh'],
+    '1_a.sql',
+    /migrate\.sh, which is not a goose migration/,
   ],
   [
     ['V1__a.sql', 'afterHours.sql'],

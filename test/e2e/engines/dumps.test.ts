@@ -221,19 +221,20 @@ test('--json has the files and the warnings of a folder, and -q hides no warning
   const { run: replab, json } = shell();
   const rows = `select value from json_each('[${'0,'.repeat(10_000)}0]')`;
   const folder = saveFolder({
-    'V1__a.sql': `create table t (changes); insert into t values ('\${name}'); ${rows}`,
+    'V1__a.sql': `create table t (changes); insert into t values ('one'); ${rows}`,
+    'seed.sql': 'delete from t',
     'U1__a.sql': 'drop table t',
   });
   const flags = ['--nodes', '1', '--init', folder];
   expect(await replab(['run', '-q', ...flags, '--', 'replab', 'sql', 'select * from t'])).toMatchObject({
     exit: 0,
-    stdout: expect.stringContaining('${name}'),
-    stderr: expect.stringMatching(/Flyway would replace.*restart at 0/s),
+    stdout: expect.stringContaining('one'),
+    stderr: expect.stringMatching(/is not a Flyway migration.*restart at 0/s),
   });
   const { init } = await json<{ init: InitReport }>('up', ...flags);
-  expect(init.folders).toMatchObject([{ applied: ['V1__a.sql'], leftOut: ['U1__a.sql'] }]);
+  expect(init.folders).toMatchObject([{ applied: ['V1__a.sql'], leftOut: ['U1__a.sql', 'seed.sql'] }]);
   expect(init.messages[0]).toContain('has the layout of Flyway');
-  expect(init.warnings[0]).toMatch(/^\S+V1__a\.sql, line 1: Flyway would replace/);
+  expect(init.warnings[0]).toMatch(/^--init skips \S+seed\.sql/);
 });
 
 /** Each file works only in one transaction, or only in several. */
@@ -326,10 +327,9 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
     expect(await json('sql', 'select group_concat(n order by code) from codes')).toMatchObject({
       value: '8,8,2',
     });
-    expect(await json('sql', '--file', save('select 1 /* open;\ndrop table codes;'))).toMatchObject({
-      value: 1,
-      warnings: [expect.stringContaining('line 1: this comment has no end')],
-    });
+    expect((await say(['sql', '--file', save('select 1 /* open;\ndrop table codes;')])).stderr).toContain(
+      'line 1: this comment has no end',
+    );
     const rows =
       "lock tables codes write;\ninsert into codes values ('d', 1);\ninsert into codes values ('d', 2);";
     expect((await say(['sql', '--file', save(rows)])).stderr).toContain('line 3: Duplicate entry');

@@ -2,7 +2,8 @@
  * Fills a new cluster and saves its baseline: the data to which `replab reset` returns, for example between tests.
  *
  * `replab up --init schema.sql --setup 'npm run seed'` loads the file, runs the command, waits until all replicas have the
- * data, and saves the baseline. A cluster that starts with data kept from an earlier run skips all of that, and says so.
+ * data, and saves the baseline. A cluster that starts with data kept from an earlier run skips all of that, and says so. It
+ * does not start if the files of `--init` are not those that it has loaded.
  */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
@@ -18,6 +19,9 @@ import { Spool } from '../../../cluster/init/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/init/dumps/contract.ts';
 import type { FolderReport } from '../../../cluster/init/folder-messages.ts';
 import { readInitPaths } from '../../../cluster/init/init-paths.ts';
+import type { InitHost } from '../../../cluster/init/host.ts';
+import { requireSameInit, saveInitHash } from '../../../cluster/init/kept-init.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import type { InitReport } from '../../../cluster/init/init-report.ts';
 import type { InitMessage } from '../../../cluster/init/message.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -48,20 +52,7 @@ export async function planBaseline(
 ): Promise<BaselinePlan> {
   const { init, setup, prepare, awaitSecond, isResetOften } = options;
   if (setup !== null) refuseProgramInLab(context, 'up', '--setup');
-  if (kept !== null) {
-    const skipped = [...(init.length > 0 ? ['--init'] : []), ...(setup === null ? [] : ['--setup'])].join(
-      ' and ',
-    );
-    const saved = kept.baseline === undefined ? 'They have no baseline' : '`reset` returns to their baseline';
-    const make: BaselinePlan['make'] = async (name) => {
-      context.announce(
-        `replab skips ${skipped}, because ${name} has kept data. ${saved}. To begin anew, first run \`replab down -c ${name}\`.`,
-        init.length > 0,
-      );
-      return null;
-    };
-    return { report: null, make, close() {} };
-  }
+  if (kept !== null) return await planKept(context, options, kind, kept);
 
   const spool = new Spool();
   const folders: FolderReport[] = [];
@@ -78,9 +69,8 @@ export async function planBaseline(
     if (isWarning) warnings.push(text);
     context.announce(line, isWarning);
   };
-  const pathsGivenIn = context.typed?.options['init']?.length ? undefined : context.optionsFile;
-  const host = { ...context, report, pathsGivenIn, engine: findEngine(kind.engine.name)! };
-  const load = await readInitPaths(host, spool, init, { kind, config }).catch((error: unknown) => {
+  const host = createInitHost(context, kind, report);
+  const checked = await readInitPaths(host, spool, init, { kind, config }).catch((error: unknown) => {
     spool.close();
     throw error;
   });
@@ -88,7 +78,7 @@ export async function planBaseline(
   const make: BaselinePlan['make'] = async (name) => {
     const own = { ...context, cluster: name };
     using cluster = await openClusterOf(own);
-    folders.push(...(await load(cluster)));
+    folders.push(...(await checked.load(cluster)));
     spool.close();
     // The command of `--setup` may read from a follower, so the loaded data must be there first.
     if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
@@ -96,6 +86,7 @@ export async function planBaseline(
     if (setup !== null) await runSetupCommand(own, cluster, setup, options, secondStore);
     if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
     await saveBaseline(own, cluster, isResetOften);
+    if (init.length > 0) saveInitHash(cluster.dir, checked.hash);
     return await cluster.freshSnapshot();
   };
   return {
@@ -103,6 +94,36 @@ export async function planBaseline(
     make,
     close: () => spool.close(),
   };
+}
+
+/** Kept data get nothing from `--init` and `--setup`. Throws unless they have loaded the same files before. */
+async function planKept(
+  context: Context,
+  { init, setup }: StartValues,
+  kind: ClusterKind,
+  { spec: { name, config = {} }, baseline }: ClusterRecord,
+): Promise<BaselinePlan> {
+  if (init.length > 0) {
+    const spool = new Spool();
+    const quiet = createInitHost(context, kind, () => {});
+    const { hash } = await readInitPaths(quiet, spool, init, { kind, config }).finally(() => spool.close());
+    requireSameInit(name, clusterDir(context.root, name), hash);
+  }
+
+  const skipped = [...(init.length > 0 ? ['--init'] : []), ...(setup === null ? [] : ['--setup'])];
+  const saved = baseline === undefined ? 'They have no baseline' : '`reset` returns to their baseline';
+  const make: BaselinePlan['make'] = async () => {
+    context.announce(
+      `replab skips ${skipped.join(' and ')}, because ${name} has kept data. ${saved}. To begin anew, first run \`replab down -c ${name}\`.`,
+    );
+    return null;
+  };
+  return { report: null, make, close() {} };
+}
+
+function createInitHost(context: Context, kind: ClusterKind, report: InitHost['report']): InitHost {
+  const pathsGivenIn = context.typed?.options['init']?.length ? undefined : context.optionsFile;
+  return { ...context, report, pathsGivenIn, engine: findEngine(kind.engine.name)! };
 }
 
 export async function saveBaseline(

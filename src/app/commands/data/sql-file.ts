@@ -87,9 +87,8 @@ async function runStored(
   }
   const setting = { config: cluster.spec.config ?? {}, asTransaction: false };
   const read = await readDump(context, spool, await dumps.loadReader(), given, setting);
-  const part = 'file' in read ? (cutOpenComment(read.file) ?? read.upPart) : read.upPart;
-  if (part !== undefined && asked !== null) {
-    const sql = decodeRequest(part);
+  if (read.upPart !== undefined && asked !== null) {
+    const sql = decodeRequest(read.upPart);
     asked = sql === null ? null : input.parse(sql);
   }
   if ('file' in read) {
@@ -108,13 +107,6 @@ async function runStored(
     .catch((other: unknown) =>
       Promise.reject(hasErrorCode(other, 'sql-error', 'sql-not-allowed') ? refusal : other),
     );
-}
-
-/** The client of MariaDB drops a comment without an end, but its server refuses one. */
-function cutOpenComment({ text, dump: { openCommentAt: length } }: DumpFile): DumpText | undefined {
-  return length === undefined
-    ? undefined
-    : { length, read: (from, to) => text.read(from, Math.min(to, length)) };
 }
 
 async function runChecked(

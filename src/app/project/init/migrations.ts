@@ -1,6 +1,6 @@
 /** Finds the directories of migrations. Each becomes a value of `init:`, a guess for it, or a sentence that says why not. */
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
 import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
@@ -85,7 +85,7 @@ function readMigrations(path: string): readonly MigrationDirectory[] {
   const [code] = layout?.unsupported ?? [];
   if (code !== undefined)
     throw new MigrationRefusal(
-      path + code,
+      join(path, code),
       'is a migration in code or a callback, which replab cannot run',
       layout!.tool,
     );

@@ -206,11 +206,11 @@ export const clusterErrors = {
     (f) =>
       `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
   ),
-  'kept-differs': defineError<'field' | 'kept' | 'asked' | 'origin'>(
+  'kept-differs': defineError<'field' | 'kept' | 'asked' | 'origin' | 'why'>(
     refused,
     (f) => `The kept data of cluster ${f.cluster} do not fit these options.`,
     (f) =>
-      `The cluster ${f.detail ? 'last ran' : 'was created'} with ${f.field} ${f.kept}, not ${f.asked}${f.origin ? ` (${f.origin})` : ''}.${f.detail ? ` ${f.detail}.` : ''}`,
+      `${f.field === 'init' ? f.why : `The cluster ${f.detail ? 'last ran' : 'was created'} with ${f.field} ${f.kept}, not ${f.asked}`}${f.origin ? ` (${f.origin})` : ''}.${f.detail ? ` ${f.detail}.` : ''}`,
     (f) =>
       `Start it as it was: \`replab up${c(f)}${f.origin ? ' --file none' : ''}\`. Or remove its data first: \`replab down${c(f)}\`.`,
   ),

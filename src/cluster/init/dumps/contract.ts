@@ -58,6 +58,8 @@ export interface Dump {
   readonly configAfter?: DumpSetting['config'];
   /** The index of a comment that only the end of the file closes. */
   readonly openCommentAt?: number | undefined;
+  /** The line with which a dump of this tool ends, if the file lacks it. */
+  readonly missingEnd?: string | undefined;
   /** The file may draw values from sequences, which a refused request does not give back. */
   readonly drawsValues?: boolean;
   /** Whether `load` may succeed although a request was refused. `state` is the SQLSTATE, or empty. */

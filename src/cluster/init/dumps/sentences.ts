@@ -14,14 +14,14 @@ export function refuseOpenTransaction(at: number, ending = 'COMMIT'): DumpError 
 }
 
 /**
- * A warning if the dump begins with its tool's header (`first`), but lacks the tool's `last` line; else null. A dump
+ * Returns `last` if the dump begins with its tool's header (`first`), but lacks the tool's `last` line. A dump
  * that is cut off between two statements would otherwise load without an error.
  */
-export function describeMissingEnd(text: DumpText, first: RegExp, last: string): string | null {
+export function findMissingEnd(text: DumpText, first: RegExp, last: string): string | undefined {
   // The line usually stands at the very end, which saves a pass over the file.
   const hasLast = (from: number): boolean => findInDump(text, last, Math.max(0, from)) !== -1;
-  if (!first.test(text.read(0, 300)) || hasLast(text.length - 1000) || hasLast(0)) return null;
-  return `The dump lacks its last line, "${last}", so it may be cut off.`;
+  if (!first.test(text.read(0, 300)) || hasLast(text.length - 1000) || hasLast(0)) return undefined;
+  return last;
 }
 
 export function describeOtherDatabase(name: string, defaultDatabase: string | null): string {

@@ -8,7 +8,7 @@
  *     R__views.sql              repeatable migrations, by their descriptions
  *     afterMigrate.sql
  */
-import { basename, join, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { compareText } from '../../../lib/text.ts';
 import {
   listFiles,
@@ -77,11 +77,7 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
     // Undo migrations, replaced versions, the callbacks of other commands and of errors, and settings.
     unused:
       /(?:^|\/)(?:[UVB]\d[\d._]*__|(?:before|after)(?:Each)?(?:Clean|Info|Undo|Repair|Baseline|Repeatables|\w+Error))[^/]*$|\.conf$/,
-    unsupported: names.filter(isUnsupported),
-    warnings: listCodeElsewhere(folder).map(
-      (path) =>
-        `${path} looks like a migration in code, which replab cannot run. If the schema needs it, run Flyway itself with --setup.`,
-    ),
+    unsupported: [...names.filter(isUnsupported), ...listCodeElsewhere(folder)],
   };
 }
 
@@ -146,12 +142,12 @@ function readMigration(folder: string, name: string): Migration {
   };
 }
 
-/** Maven and Gradle keep migrations in code beside the folder `resources`. Only the settings of Flyway tell whether they belong. */
+/** Maven and Gradle keep migrations in code beside the folder `resources`. */
 function listCodeElsewhere(folder: string): readonly string[] {
   const root = /^(.*\/src\/\w+)\/resources(?:\/|$)/.exec(resolve(folder))?.[1];
   return (root === undefined ? [] : ['java', 'kotlin']).flatMap((language) =>
     listFiles(join(root!, language), maxLevels)
       .filter((name) => migrationPrefix.test(basename(name)))
-      .map((name) => join(root!, language, name)),
+      .map((name) => relative(folder, join(root!, language, name))),
   );
 }

@@ -30,9 +30,8 @@ export interface MigrationLayout {
   readonly isGuess?: true;
   /** The files may be meant to run in the order of their names (10 before 2). Only the folder's name suggests a tool. */
   readonly mayGoByName?: boolean;
-  /** Migrations and callbacks that the tool would run, but replab cannot. */
+  /** Migrations and callbacks that the tool would run, but replab cannot. The paths are from the folder. */
   readonly unsupported?: readonly string[];
-  readonly warnings?: readonly string[];
 }
 
 /** The deepest subfolder in which replab looks for migrations. */
@@ -40,6 +39,8 @@ export const maxLevels = 12;
 
 export const sqlName = /\.sql(?:\.gz)?$/i;
 export const lowerSqlName = /\.sql(?:\.gz)?$/;
+/** A shell script, or a migration in code: `seed.sh`, `2_a.py`. */
+export const programName = /\.sh$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 /** A name that a tool gives only to down migrations: `U2__a.sql`, `2_a.down.sql`. */
 export const sureDownName = /^U\d[\d._]*__|^\d+_.*\.down\.sql/i;
 

@@ -6,12 +6,12 @@
  *     -- +goose Down          becomes `;`
  *     DROP TABLE t;           becomes an empty line, so that errors still name the right line
  *
- * It also applies the other rules that such tools have for lines: marks that end a statement or forbid a transaction, and
- * placeholders.
+ * It also applies the other rules that such tools have for lines: marks that end a statement or forbid a transaction. It refuses
+ * a placeholder, whose value only the tool knows.
  */
-import type { DumpText } from '../dumps/contract.ts';
+import { DumpError, type DumpText } from '../dumps/contract.ts';
 import { DumpCursor } from '../dumps/cursor.ts';
-import { decodeDumpText, findDumpLine } from '../dumps/text.ts';
+import { decodeDumpText } from '../dumps/text.ts';
 import type { Spool } from '../dumps/spool.ts';
 import type { NamedText } from '../dumps/unpack.ts';
 
@@ -47,10 +47,9 @@ const anyDownMark =
   /^[ \t]*(?:(?:--|#|\/\*)[^\w\n]*(?:(?:goose|migrat\w+)[^\w\n]+)?(?:downs?|undo|downgrade|rollback|revert)(?:[ \t]+migration\b.*|[ \t]*[-:(].*|[^\w\n]*$)|--[ \t]*(?:\+goose +|\+migrate +|migrate:)down\b.*|---- create above.*)/gim;
 /** Matches the comments of all SQL dialects, because the tools only read lines and know no dialect. */
 const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
-const maxPlaceholders = 5;
 export const headBytes = 64 * 1024;
 
-/** Leaves out the down parts of a file that begins with a mark, or whose tool is known. */
+/** Leaves out the down parts of a file that begins with a mark, or whose tool is known. Throws DumpError. */
 export async function keepUpPart(
   spool: Spool,
   { source, text }: NamedText,
@@ -78,7 +77,6 @@ export async function keepUpPart(
   };
   if (mark === undefined && !hasBreakpoints && !hasPlaceholders) return { text, toolWarnings, ...state };
 
-  const placeholders = new Set<string>();
   const edit = (line: string, at: number): string => {
     const withoutBom = line.replace(/^\xEF\xBB\xBF/, '');
     const [, word, rest = ''] = mark?.exec(withoutBom.toLowerCase()) ?? [];
@@ -88,12 +86,11 @@ export async function keepUpPart(
     if (state.isDown) return '';
 
     const variable = findPlaceholder(line, hasPlaceholders, state);
-    if (variable !== undefined && !placeholders.has(variable) && placeholders.size < maxPlaceholders) {
-      placeholders.add(variable);
-      toolWarnings.push(
-        `${source}, line ${findDumpLine(text, at)}: ${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, but replab loads it as text. To replace it, run the tool with --setup.`,
+    if (variable !== undefined)
+      throw new DumpError(
+        at,
+        `${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, and replab does not know its value`,
       );
-    }
     return hasBreakpoints ? line.replaceAll('--> statement-breakpoint', ';') : line;
   };
   const upText = await spool.store(source, (write) => Promise.resolve(editLines(text, edit, write)));

@@ -40,8 +40,6 @@ export interface MysqlDump extends Dump {
   readonly resetsSession: boolean;
   /** It has no BEGIN and no COMMIT. A request commits such a file also after `SET autocommit = 0`. */
   readonly commitsAtEnd: boolean;
-  /** A warning that the file may be cut off. */
-  readonly doubt: string | null;
 }
 
 const errors = { syntax: 1064, unknownCollation: 1273, inTransaction: 1568 };
@@ -99,7 +97,6 @@ class MysqlDumpLoad {
         dump.longest.at,
         `A statement for ${title} has at most ${formatLimit(packetBytes)} (--config max_allowed_packet)`,
       );
-    if (dump.doubt !== null) this.#target.warn(dump.doubt);
     if (dump.resetsSession)
       await this.#connection.ask(
         `SET foreign_key_checks = DEFAULT, sql_safe_updates = DEFAULT; USE ${quoteMysqlName(defaultDatabase)}`,

@@ -5,7 +5,7 @@
  */
 import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/init/dumps/contract.ts';
 import { DumpCursor, type SplitState } from '../../../cluster/init/dumps/cursor.ts';
-import { describeMissingEnd, refuseClientCommand } from '../../../cluster/init/dumps/sentences.ts';
+import { findMissingEnd, refuseClientCommand } from '../../../cluster/init/dumps/sentences.ts';
 import { measureStatement } from '../../../cluster/init/dumps/text.ts';
 import { findMysqlGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mysql.ts';
 import { controlsMysqlTransaction, mysqlBegin, outlineMysqlStatement } from '../sql-text.ts';
@@ -58,7 +58,7 @@ export const createDumpReader = ({
       longest,
       configAfter: { ...config, sql_mode: findSqlMode(state.grammar) },
       commitsAtEnd: transactionControls === 0,
-      doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
+      missingEnd: findMissingEnd(text, dumpHeader, '-- Dump completed'),
       fitsRequest: !state.needsSession && (count === 1 || (!isAdapted && isOneTransaction)),
       // If the server refuses the file as one request, `load` may still succeed, because it rewrites some statements.
       mayLoadAfter: () => isAdapted,

@@ -31,8 +31,6 @@ export interface PgDump extends Dump {
    */
   readonly transaction: 'needed' | 'wanted' | 'allowed' | 'never';
   readonly resetsSession: boolean;
-  /** A warning that the file may be cut off. */
-  readonly doubt: string | null;
 }
 
 export function loadPgDumps(dumps: Iterable<PgDump>, target: DumpTarget): Promise<void> {
@@ -81,8 +79,7 @@ class PgDumpLoad {
 
   /** A file that fails because it ran as one transaction, or because it did not, gets a second attempt the other way. */
   async #runFile(dump: PgDump): Promise<void> {
-    const { transaction, isDump, doubt } = dump;
-    if (doubt !== null) this.#target.warn(doubt);
+    const { transaction, isDump } = dump;
     if (dump.resetsSession) await this.#runInternal('reset role', 'reset search_path');
     // Inside a transaction, rows cannot reach the subscribers before the next change of the schema.
     const addsTransaction =

@@ -3,7 +3,7 @@
  * request, as with `replab sql`. A file with `COPY … FROM stdin` or a command of psql needs a session of its own.
  */
 import type { DumpReader } from '../../../cluster/init/dumps/contract.ts';
-import { describeMissingEnd } from '../../../cluster/init/dumps/sentences.ts';
+import { findMissingEnd } from '../../../cluster/init/dumps/sentences.ts';
 import { findPgGrammar, pgGrammar } from '../../../lib/sql/postgres.ts';
 import { adaptPgStatement } from './adapt.ts';
 import { unpackPgArchive } from './archive.ts';
@@ -52,7 +52,7 @@ export const pgDumpReader: DumpReader<PgDump> = {
       isWrapped: survey.isWrapped,
       transaction: mayWrap ? transactionIfAllowed : 'never',
       drawsValues: survey.drawsValues && !isDump,
-      doubt: describeMissingEnd(text, title, `${title.exec(text.read(0, 300))?.[0]} complete`),
+      missingEnd: findMissingEnd(text, title, `${title.exec(text.read(0, 300))?.[0]} complete`),
       fitsRequest: survey.fitsRequest && !state.needsSession,
       // A session can get past these refusals: it commits earlier, creates a missing role, or reuses the default database.
       mayLoadAfter: (sqlState, detail) =>

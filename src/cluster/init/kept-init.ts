@@ -1,0 +1,44 @@
+/**
+ * Keeps `--init` honest on kept data, into which it loads nothing. After `down --keep` and an edit of schema.sql, the tests of
+ * `run --init schema.sql` would pass on the old schema. So a cluster stores a hash of the files that it has loaded, and a later
+ * start with other files is refused.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { tryOr } from '../../lib/try-or.ts';
+import { ReplabError, stateFileError } from '../control/errors/errors.ts';
+import { paths } from '../state/state-dir.ts';
+import type { DumpText } from './dumps/contract.ts';
+
+const pieceBytes = 2 ** 20;
+
+/** Only the texts and their order count, so a file may move. */
+export function hashInitFiles(texts: readonly DumpText[]): string {
+  const hash = createHash('sha256');
+  for (const text of texts) {
+    hash.update(`${text.length}\n`);
+    for (let at = 0; at < text.length; at += pieceBytes)
+      hash.update(text.read(at, at + pieceBytes), 'latin1');
+  }
+  return hash.digest('hex');
+}
+
+/** Call it once the baseline is saved, so that a start that was killed during the load leaves no hash. */
+export function saveInitHash(dir: string, hash: string): void {
+  try {
+    writeFileSync(paths.initHash(dir), hash, { mode: 0o600 });
+  } catch (error) {
+    throw stateFileError(paths.initHash(dir), error);
+  }
+}
+
+/** Throws `kept-differs` unless the data are known to come from these files. */
+export function requireSameInit(cluster: string, dir: string, hash: string): void {
+  const saved = tryOr(() => readFileSync(paths.initHash(dir), 'utf8'), null);
+  if (saved === hash) return;
+  const why =
+    saved === null
+      ? 'It has no record of a complete load by --init, so its data may not be those of these files'
+      : 'The files of --init have changed since the cluster loaded them';
+  throw new ReplabError('kept-differs', { cluster, field: 'init', why });
+}
