@@ -348,7 +348,6 @@ test.for([
   ['--serve x --engine couchdb', /single leader.*\s--engine\s+couchdb/s],
   ['--serve x --report a.svg', /\.html/],
   ['--serve x --report /dev/null/a.html', /a\.html|\/dev\/null/],
-  ['--serve x --junit same --accepted same', /would replace/],
 ] as const)('refuses the options "%s"', async ([flags, sentence]) => {
   const { exit, stderr } = await own.say(`drill ${flags} -- true`.split(/ +/));
   expect(stderr).toMatch(sentence);

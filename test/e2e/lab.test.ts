@@ -202,7 +202,7 @@ describe('lab run', () => {
     expect(ran).toMatchObject({
       exit: 3,
       stdout: '',
-      stderr: expect.stringContaining('There is no folder'),
+      stderr: expect.stringContaining('cannot be created: file already exists'),
     });
   });
 

@@ -26,7 +26,7 @@ test('the playground is one file of under 250 kB gzipped, and replaces no other 
   expect(readFileSync(notes, 'utf8')).toBe('mine');
 });
 
-test('it replaces a page that the user names, but without a name only an earlier playground', async () => {
+test('it replaces only an earlier playground', async () => {
   enterTempDir();
   const file = 'replab-playground.html';
   writeFileSync(file, '<title>mine</title>');
@@ -36,9 +36,8 @@ test('it replaces a page that the user names, but without a name only an earlier
   });
   expect(readFileSync(file, 'utf8')).toBe('<title>mine</title>');
 
-  expect(await own.ok('playground', file)).toMatch(/^replaced replab-playground\.html/);
-  expect(await own.json('playground')).toMatchObject({ replaced: true });
   expect(await own.json('playground', 'new.html')).toMatchObject({ replaced: false });
+  expect(await own.ok('playground', 'new.html')).toMatch(/^replaced new\.html/);
 });
 
 /** Presses a button, by a click or by Tab and Enter. */

@@ -15,11 +15,10 @@
  * and `aid` the terminal. `again` is the command line that repeats a run.
  */
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
-import { labNames, mayBeLab, ownLabs, suiteNames } from '../commands/shared/lab-names.ts';
+import { labNames, ownLabs, suiteNames } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
-import { usageError } from '../../cluster/control/errors/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
-import { beginJunitFile, writeUserFile } from '../../cluster/user-files/replace.ts';
+import { beginJunitFile, writeOutput } from '../../cluster/user-files/replace.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { exactDuration } from '../../lib/duration.ts';
 import type { Style } from '../../lib/style.ts';
@@ -120,12 +119,6 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
 /** `lab run`. All files, command lines and database servers are checked before the first lab starts. */
 async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
   const { all, dir, names, engines } = asked;
-  // In `--junit *.replab`, the shell makes the first script the file for the report.
-  if (asked.junit !== null && !/\.xml$/i.test(asked.junit) && mayBeLab(asked.junit))
-    throw usageError(
-      'lab',
-      `--junit would overwrite the lab ${asked.junit}. Name a file for the report, such as replab.xml.`,
-    );
   if (asked.junit !== null) beginJunitFile('lab', asked.junit);
 
   for (const name of names)
@@ -138,7 +131,7 @@ async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Prom
   requireLabs(checked, dir ?? ownLabs());
   await requireLabEngines(checked.labs);
 
-  const report = await openLabReport(asked.report, context, asked.scene);
+  const report = await openLabReport(asked.report, context, asked.scene, checked.labs);
   await removeAbandonedRuns(context.root);
   return streamRuns(checked, report, asked, context, aid);
 }
@@ -299,7 +292,7 @@ function streamRuns(
     const allSteps = results.flatMap(({ steps }) => steps);
     const wouldMislead = context.signal.aborted && allSteps.every(({ verdict }) => verdict === 'passed');
     if (asked.junit !== null && !wouldMislead)
-      await writeUserFile('lab', asked.junit, junitOf(results), context.signal);
+      await writeOutput('lab', asked.junit, 'JUnit report', junitOf(results), context.signal);
     if (asked.withoutFix) warn(aid, runResults.flatMap(noteUndetectedProblem));
     const reportNote = (await report?.write()) ?? null;
     if (reportNote !== null && !asked.tap) push({ json: null, text: () => reportNote });

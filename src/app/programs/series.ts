@@ -11,7 +11,7 @@ import {
 } from '../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import { clusterDir } from '../../cluster/state/state-dir.ts';
-import { writeUserFile } from '../../cluster/user-files/replace.ts';
+import { writeOutput } from '../../cluster/user-files/replace.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../lib/await-all.ts';
 import type { PageRun } from '../page/page-data.ts';
@@ -152,7 +152,9 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
   ): Promise<readonly string[]> {
     const { junit, report } = this.#options;
     if (junit !== null)
-      await this.#writeOrWarn(() => writeUserFile(this.#name, junit, formatJunit(), this.signal));
+      await this.#writeOrWarn(() =>
+        writeOutput(this.#name, junit, 'JUnit report', formatJunit(), this.signal),
+      );
     const pages: string[] = [];
     for (const file of report)
       if (await this.#writeOrWarn(() => main.writePage(file, buildPage()))) pages.push(resolve(file));

@@ -1,13 +1,31 @@
 /**
  * Writes the output files that a user names, such as that of `--report`. The text goes to a temporary file, which a rename then
  * puts in place. So a full disk or an interruption leaves either the old file or the whole new one.
+ *
+ * A slip must not cost a file: in `lab run --junit *.replab`, the shell makes the first script the file for the report. So a
+ * command calls `checkOutput` before its work, and `writeOutput`, which checks again, after it.
  */
 import * as fs from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { getSystemErrorMessage } from 'node:util';
 import { formatUnfinishedJunit } from '../../lib/junit.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { usageError, userFileError } from '../control/errors/errors.ts';
+import { isOwnOutput, type OutputKind } from './own-output.ts';
+
+/** An output replaces only an empty file, or replab's earlier output of the same kind. Throws for any other regular file. */
+export function checkOutput(command: string, file: string, kind: OutputKind): void {
+  requireWritable(command, file);
+  const target = findTarget(command, file);
+  if (target === null) return;
+  const size = fs.statSync(target, { throwIfNoEntry: false })?.size ?? 0;
+  if (size === 0 || isOwnOutput(target, kind)) return;
+  throw usageError(
+    command,
+    `${file} exists and is no ${kind} of replab, so it stays as it is. Name another file, or delete this one first.`,
+  );
+}
 
 /** Throws if the file cannot be written, so that a command can fail before its work. It does not touch the file. */
 export function requireWritable(command: string, file: string): void {
@@ -25,9 +43,15 @@ export function requireWritable(command: string, file: string): void {
 
 /** Writes an "unfinished" JUnit report. If this run is killed, a CI server would otherwise show the report of an earlier one. */
 export function beginJunitFile(command: string, file: string): void {
-  // A fresh checkout has no folder for reports yet. If it cannot be made, the next line says why.
-  tryOr(() => fs.mkdirSync(dirname(file), { recursive: true }), undefined);
-  requireWritable(command, file);
+  // A fresh checkout has no folder for reports yet.
+  try {
+    fs.mkdirSync(dirname(file), { recursive: true });
+  } catch (error) {
+    const why = getSystemErrorMessage((error as NodeJS.ErrnoException).errno!);
+    throw usageError(command, `The folder ${dirname(file)} cannot be created: ${why}.`);
+  }
+  checkOutput(command, file, 'JUnit report');
+
   const target = findTarget(command, file);
   if (target === null) return;
   try {
@@ -38,13 +62,15 @@ export function beginJunitFile(command: string, file: string): void {
   }
 }
 
-/** Like `replaceUserFile`, but also takes a pipe or a device. It never blocks on one, so a signal can end the wait. */
-export async function writeUserFile(
+/** Writes to a regular file, a pipe or a device. It never blocks on a pipe, so a signal can end the wait. */
+export async function writeOutput(
   command: string,
   file: string,
+  kind: OutputKind,
   text: string,
   signal: AbortSignal,
 ): Promise<void> {
+  checkOutput(command, file, kind);
   if (findTarget(command, file) !== null) return replaceUserFile(command, file, text);
 
   // Retry while a pipe has no reader (ENXIO) or is full (EAGAIN).
@@ -52,7 +78,8 @@ export async function writeUserFile(
   try {
     for (let rest = Buffer.from(text); fd === undefined || rest.length > 0;) {
       try {
-        fd ??= fs.openSync(file, fs.constants.O_WRONLY | fs.constants.O_TRUNC | fs.constants.O_NONBLOCK);
+        // It appends, because /dev/stdout may be a log file, as after `>> build.log`.
+        fd ??= fs.openSync(file, fs.constants.O_WRONLY | fs.constants.O_APPEND | fs.constants.O_NONBLOCK);
         rest = rest.subarray(fs.writeSync(fd, rest));
       } catch (error) {
         const lacksReader = hasCode(error, 'ENXIO') && fs.statSync(file).isFIFO();
@@ -66,7 +93,7 @@ export async function writeUserFile(
   }
 }
 
-/** Replaces a regular file in one step. Without `mode`, it keeps its permissions. */
+/** Replaces a regular file in one step, whatever it holds: the caller has read or checked it. Without `mode`, it keeps its permissions. */
 export function replaceUserFile(command: string, file: string, text: string, mode?: number): void {
   const target = findTarget(command, file);
   if (target === null) throw usageError(command, `${file} is no regular file.`);

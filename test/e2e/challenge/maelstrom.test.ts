@@ -124,14 +124,15 @@ describe.concurrent('challenge', () => {
 
   test('a missing program leaves no earlier result in the JUnit file, and the earlier page', async () => {
     const junit = join(dir, 'old.xml');
-    writeFileSync(junit, '<testsuites failures="0"/>');
+    writeFileSync(junit, '<?xml version="1.0"?>\n<testsuites name="replab challenge" failures="0"/>');
     const page = join(dir, 'old.html');
-    writeFileSync(page, 'old');
+    const oldPage = '<!doctype html><head></head><body><header><span><b>replab</b> 0.6.0';
+    writeFileSync(page, oldPage);
     expect(
       (await own.run(['challenge', 'echo', '--junit', junit, '--report', page, '--bin', './missing'])).exit,
     ).toBe(7);
     expect(readFileSync(junit, 'utf8')).toMatch(/errors="1".*did not finish/s);
-    expect(readFileSync(page, 'utf8')).toBe('old');
+    expect(readFileSync(page, 'utf8')).toBe(oldPage);
   });
 
   test('too few requests decide nothing', async () => {

@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { decodeUserText, tooLarge, checkJsonDepth } from '../../../cluster/user-files/read.ts';
-import { requireWritable, writeUserFile } from '../../../cluster/user-files/replace.ts';
+import { checkOutput, writeOutput } from '../../../cluster/user-files/replace.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
@@ -95,7 +95,7 @@ export const checkCommand = defineCommand({
   async run(context, { args, options }) {
     const given = args.history === '-' ? '-' : historyFile(context, args.history);
     const file = given === '-' ? 'standard input' : given;
-    if (options.export !== null) requireWritable('check', options.export);
+    if (options.export !== null) checkOutput('check', options.export, 'exported history');
     const recorded = await bytesOf(context, given);
     const initial = options.initial === null ? undefined : (JSON.parse(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
@@ -127,7 +127,8 @@ export const checkCommand = defineCommand({
       },
       nameInput(given),
     );
-    if (options.export !== null) await writeUserFile('check', options.export, exported!, context.signal);
+    if (options.export !== null)
+      await writeOutput('check', options.export, 'exported history', exported!, context.signal);
     const isByHand = basename(file).replace(/\.ndjson$/i, '') === manualHistory && options.as === null;
     return {
       kind: 'document',

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { beginJunitFile, writeUserFile } from '../../../cluster/user-files/replace.ts';
+import { beginJunitFile, writeOutput } from '../../../cluster/user-files/replace.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';
@@ -120,7 +120,7 @@ export const challengeCommand = defineCommand({
         ? { finished: await repeatAttempt(runs, context.rng.seed, attempt) }
         : await earnPass(context, program, attempt);
     if (junit !== null)
-      await writeUserFile('challenge', junit, formatChallengeJunit(finished), context.signal);
+      await writeOutput('challenge', junit, 'JUnit report', formatChallengeJunit(finished), context.signal);
     if (runs > 1 && finished.verdict === 'passed')
       return { ...toDocument(finished), note: () => `All ${runs} runs have passed.` };
     return { ...toDocument(finished), ...recorded };
@@ -129,8 +129,6 @@ export const challengeCommand = defineCommand({
 
 /** A wrong path fails before the run, and no old result stays for a CI server to show. */
 async function prepareFiles(report: string | null, junit: string | null): Promise<void> {
-  if (junit !== null && !/\.xml$/i.test(junit))
-    throw usageError('challenge', `The name of the file of --junit ends in .xml, and ${junit} does not.`);
   if (junit !== null) beginJunitFile('challenge', junit);
   if (report !== null)
     (await import('../shared/report-file.ts')).requireReportFiles('challenge', [report], null);

@@ -8,7 +8,8 @@ import { count } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { renderPage, renderSlide } from '../../page/render-page.ts';
 import { findOpeningScene, findScene, listScenes, numberScene, placeScenes } from '../../page/scenes.ts';
-import { replaceUserFile, requireWritable } from '../../../cluster/user-files/replace.ts';
+import type { OutputKind } from '../../../cluster/user-files/own-output.ts';
+import { checkOutput, writeOutput } from '../../../cluster/user-files/replace.ts';
 
 interface WrittenReport {
   readonly bytes: number;
@@ -22,7 +23,11 @@ export function isSlideFile(file: string): boolean {
   return /\.svg$/i.test(file);
 }
 
-/** Throws before the work, and not after it, if a file cannot be written. It leaves existing files as they are. */
+function findKind(file: string): OutputKind {
+  return isSlideFile(file) ? 'slide' : 'HTML report';
+}
+
+/** Throws before the work, and not after it, if a file cannot be written or replaced. It leaves existing files as they are. */
 export function requireReportFiles(command: string, files: readonly string[], scene: number | null): void {
   if (scene !== null && !files.some(isSlideFile)) {
     const option = command === 'lab' ? '--report' : '-o';
@@ -34,7 +39,7 @@ export function requireReportFiles(command: string, files: readonly string[], sc
 function requireReportFile(command: string, file: string): void {
   if (existsSync(file) && statSync(file).isDirectory())
     throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
-  // A slip such as `-o notes.md` must not replace another kind of file.
+  // The extension chooses the format.
   if (!/\.html?$/i.test(file) && !isSlideFile(file)) {
     const advice = /\.(png|pdf)$/i.test(file)
       ? ' A tool such as rsvg-convert turns an SVG into PNG or PDF.'
@@ -44,7 +49,7 @@ function requireReportFile(command: string, file: string): void {
       `The name of a page ends in .html, and that of a slide in .svg. ${file} does neither.${advice}`,
     );
   }
-  requireWritable(command, file);
+  checkOutput(command, file, findKind(file));
 }
 
 /** Writes a page of all runs, or a slide of the first. Throws `usage` if that has no such scene. */
@@ -53,16 +58,21 @@ export async function writeReportFile(
   file: string,
   runs: readonly PageRun[],
   sceneNumber: number | null,
+  signal: AbortSignal,
 ): Promise<WrittenReport> {
-  const save = (text: string, scene: WrittenReport['scene'], remark: string): WrittenReport => {
-    replaceUserFile(command, file, text);
+  const save = async (
+    text: string,
+    scene: WrittenReport['scene'],
+    remark: string,
+  ): Promise<WrittenReport> => {
+    await writeOutput(command, file, findKind(file), text, signal);
     const bytes = Buffer.byteLength(text);
     return { bytes, scene, line: escapeControls(`wrote ${file} (${describeBytes(bytes)}): ${remark}`) };
   };
   const run = runs[0]!;
   if (!isSlideFile(file)) {
     const title = runs.length === 1 ? run.title : `${runs.length} runs`;
-    return save(
+    return await save(
       await renderPage({ title, version: packageJson.version, runs }),
       null,
       'open it in a browser',
@@ -74,7 +84,7 @@ export async function writeReportFile(
     scene.total === 1
       ? 'the only scene'
       : `scene ${scene.number} of ${scene.total}, "${scene.title}"${others}`;
-  return save(await renderSlide(run, timeline, index), scene, remark);
+  return await save(await renderSlide(run, timeline, index), scene, remark);
 }
 
 function chooseScene(

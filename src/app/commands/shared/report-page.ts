@@ -31,27 +31,47 @@ function listRunClusters({ dir, load }: FoundRun): readonly OpenRun[] {
     .toSorted((a, b) => a.recording.originMs - b.recording.originMs);
 }
 
-/** `name` is fit for a file. Throws `usage` if `range` is given and leaves no time. */
-export async function describeRecordedRun(
+interface DescribedRun {
+  readonly run: PageRun;
+  readonly timelines: readonly CountedTimeline[];
+}
+
+export async function describeRecordedRun(context: Working, found: FoundRun): Promise<DescribedRun> {
+  return await openRecordedRun(context, found, null).describe();
+}
+
+/** `name` is fit for a file, and `describe` does the slow work. Throws `usage` if `range` is given and leaves no time. */
+export function openRecordedRun(
   context: Working,
   found: FoundRun,
-  range: TimeRange | null = null,
-): Promise<{ readonly run: PageRun; readonly timelines: readonly CountedTimeline[]; readonly name: string }> {
+  range: TimeRange | null,
+): { readonly name: string; describe(): Promise<DescribedRun> } {
   const all = listRunClusters(found);
   const clusters = range === null ? all : narrowRuns(all, range);
   const labFile = join(found.dir, labPageFile);
   const lab = parseLabPage(readTextOrNull(labFile) ?? '');
   if (lab === null && existsSync(labFile))
     context.announce?.(`${labFile} is damaged or of another version, so the page lacks the text of the lab.`);
-  const timelines = await buildTimelines(context, clusters, lab !== null && range === null ? 'lab' : 'other');
-  if (lab !== null) {
-    const origins = clusters.map(({ recording }) => recording.originMs);
-    return { run: addLabPage(lab, timelines, origins), timelines, name: basename(resolve(found.dir)) };
-  }
+
+  if (lab !== null)
+    return {
+      name: basename(resolve(found.dir)),
+      async describe() {
+        const timelines = await buildTimelines(context, clusters, range === null ? 'lab' : 'other');
+        const origins = clusters.map(({ recording }) => recording.originMs);
+        return { run: addLabPage(lab, timelines, origins), timelines };
+      },
+    };
+
   const first = clusters[0] ?? openRun(found);
   const { name } = first.recording.spec;
-  const run = describeClusterRun(first, readCommandLog(first.dir), timelines);
-  return { run, timelines, name: first.load === null ? name : `${name}-${first.load}` };
+  return {
+    name: first.load === null ? name : `${name}-${first.load}`,
+    async describe() {
+      const timelines = await buildTimelines(context, clusters, 'other');
+      return { run: describeClusterRun(first, readCommandLog(first.dir), timelines), timelines };
+    },
+  };
 }
 
 function narrowRuns(all: readonly OpenRun[], range: TimeRange): readonly OpenRun[] {

@@ -45,17 +45,24 @@ export const reportCommand = defineCommand({
       return adviseOnLab(word, `--report ${quoteWord(named)}${ofScene}`);
     });
     // Help and completion load this command too, and should not have to load the code that draws.
-    const { describeRecordedRun } = await import('../shared/report-page.ts');
+    const { openRecordedRun } = await import('../shared/report-page.ts');
     const { requireReportFiles, writeReportFile } = await import('../shared/report-file.ts');
-    requireReportFiles('report', options.output === null ? [] : [options.output], options.scene);
     // One line of progress is enough: in a pipe, each claim of each history would add another.
     const quiet = { ...context, progress() {} };
     context.progress('reading and checking the recording');
     const isWhole = options.from === 0 && options.to === null;
     const range = isWhole ? null : { fromMs: options.from, toMs: options.to ?? Infinity };
-    const { run, name, timelines } = await describeRecordedRun(quiet, found, range);
-    const file = options.output ?? `${name}.html`;
-    const { bytes, scene, line } = await writeReportFile('report', file, [run], options.scene);
+    const opened = openRecordedRun(quiet, found, range);
+    const file = options.output ?? `${opened.name}.html`;
+    requireReportFiles('report', [file], options.scene);
+    const { run, timelines } = await opened.describe();
+    const { bytes, scene, line } = await writeReportFile(
+      'report',
+      file,
+      [run],
+      options.scene,
+      context.signal,
+    );
     const clusters = timelines.map(({ title, counts, notes, contradictions }) => ({
       name: title,
       ...counts,

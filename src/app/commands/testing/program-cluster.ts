@@ -1,9 +1,8 @@
 /** `run`, `sweep` and `drill` start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
-import { resolve } from 'node:path';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
-import { locateAccepted, type AcceptOptions } from '../../programs/accepted.ts';
+import type { AcceptOptions } from '../../programs/accepted.ts';
 import { recordOrThrow } from '../../../cluster/state/attach.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
@@ -86,8 +85,6 @@ export async function checkCommand(
   const argv = fileCommand === undefined ? typed : ['sh', '-ec', signalTraps + fileCommand];
   if (argv.length === 0) throw usageError(command, describeMissing(context, command));
   const { junit = null } = options;
-  if (junit !== null && resolve(junit) === resolve(locateAccepted(context, options)))
-    throw usageError(command, `--junit would replace the accepted results in ${junit}.`);
   if (junit !== null) beginJunitFile(command, junit);
   await checkProgram(context, command, argv[0]!, options);
   return { argv, command: fileCommand === undefined ? typed : toTypedWords(dropFolder(fileCommand).trim()) };
@@ -261,7 +258,7 @@ export async function writePage(
   const { writeReportFile } = await import('../shared/report-file.ts');
   context.progress('writing the page');
   const run = head.timelines === undefined ? await readRecordedRun(context, names) : emptyRun;
-  await writeReportFile(command, file, [hideInJson({ ...run, ...head }, hide)], null);
+  await writeReportFile(command, file, [hideInJson({ ...run, ...head }, hide)], null, context.signal);
 }
 
 const emptyRun: PageRun = { title: '', verdict: null, facts: [], again: [], timelines: [], story: [] };

@@ -1,10 +1,11 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
 import { readText } from '../../../cluster/user-files/input.ts';
+import { checkOutput } from '../../../cluster/user-files/replace.ts';
 import { isOwnLab } from '../../commands/shared/lab-names.ts';
 import { table } from '../../text/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
@@ -173,9 +174,11 @@ function makeEmptyAnswers(lab: Lab, student: string, seed: number): AnswerFile {
   };
 }
 
-/** Null: there is no such file. Throws if the file is anything but this student's answers to this lab. */
+/** Null: the file is missing or empty. Throws if it is anything but this student's answers to this lab. */
 function readEarlierAnswers(path: string, { lab, student }: AnswerFile): AnswerFile | null {
-  if (!existsSync(path)) return null;
+  checkOutput('lab', path, 'answer file');
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined || (found.isFile() && found.size === 0)) return null;
   const earlier = readAnswerFile(path);
   if (typeof earlier !== 'string' && earlier.lab === lab && earlier.student === student) return earlier;
   throw new ReplabError('answers-exist', { path, lab });

@@ -2,6 +2,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { Context } from '../../commands/command.ts';
 import type { PageRun } from '../../page/page-data.ts';
+import { engineOfLab, type Lab } from '../lab.ts';
 
 /** The page or the slides of `lab run --report`. */
 export interface LabReport {
@@ -11,17 +12,27 @@ export interface LabReport {
   write(): Promise<string | null>;
 }
 
-/** Throws if a file cannot be written, so that the user does not wait for the labs first. */
+/** Throws if a file cannot be written, so that the user does not wait for the labs first. Several `labs` get a slide each. */
 export async function openLabReport(
   files: readonly string[],
   { signal }: Context,
   scene: number | null = null,
+  labs: readonly Lab[] = [],
 ): Promise<LabReport | null> {
   if (files.length === 0 && scene === null) return null;
   const { describeRecordedRun } = await import('../../commands/shared/report-page.ts');
   const { isSlideFile, requireReportFiles, writeReportFile } =
     await import('../../commands/shared/report-file.ts');
-  requireReportFiles('lab', files, scene);
+  const planned = labs.map((lab) => ({
+    facts: [
+      { name: 'lab', value: lab.name },
+      { name: 'engine', value: engineOfLab(lab) },
+    ],
+  }));
+  const nameFiles = (file: string): readonly string[] =>
+    isSlideFile(file) && labs.length > 1 ? nameSlideFiles(file, planned) : [file];
+  requireReportFiles('lab', files.flatMap(nameFiles), scene);
+
   const runs: PageRun[] = [];
   return {
     async add(dir) {
@@ -33,11 +44,11 @@ export async function openLabReport(
       const lines: string[] = [];
       // The pages come first, because a slide can fail for a missing scene.
       for (const file of files.filter((one) => !isSlideFile(one)))
-        lines.push((await writeReportFile('lab', file, runs, null)).line);
+        lines.push((await writeReportFile('lab', file, runs, null, signal)).line);
       const slides = files.filter(isSlideFile).flatMap((file) => [...nameSlideFiles(file, runs).entries()]);
       for (const [i, name] of slides) {
         try {
-          lines.push((await writeReportFile('lab', name, [runs[i]!], scene)).line);
+          lines.push((await writeReportFile('lab', name, [runs[i]!], scene, signal)).line);
         } catch (error) {
           // A missing scene must not hide that a lab failed before it, or cost the other labs their slides.
           const isOnlyNews = runs.length === 1 && runs[0]!.verdict?.tone === 'good';

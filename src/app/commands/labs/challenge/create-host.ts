@@ -40,7 +40,7 @@ export function createChallengeHost(
       const { writeReportFile } = await import('../../shared/report-file.ts');
       context.progress('drawing the page');
       const run = await describeChallengeRun({ ...openRun({ dir, load: null }), maxDrawn }, verdict);
-      await writeReportFile('challenge', file, [run], null);
+      await writeReportFile('challenge', file, [run], null, context.signal);
     },
   };
 }
