@@ -1,5 +1,5 @@
 // @module-tag full
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
@@ -23,12 +23,19 @@ describe('the baseline', () => {
     const flags = ['--nodes', '2', ...files.flatMap((file) => ['--init', file])];
     const replab = await cluster(...flags);
     const { ok, json, run } = replab;
-    for (const file of files) rmSync(file);
+    const schema = readFileSync(files[0]!);
+    writeFileSync(files[0]!, 'create table other (id integer primary key);');
     expect(await json('reset', '--empty')).toMatchObject({ baseline: false });
     await ok('switchover', 'n2');
     await ok('set', 'sync=1');
     await ok('down', '--keep');
+    expect(await run(['up', ...flags])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringMatching(/The files of --init have changed.*`replab down -c c1`/s),
+    });
+    writeFileSync(files[0]!, schema);
     expect((await run(['up', ...flags])).stderr).toContain('skips --init');
+    for (const file of files) rmSync(file);
     expect(await json('sql', '.tables')).toMatchObject({ rows: [{ name: 'kv' }] });
     await ok('set', 'address=silent');
     expect(await json('reset')).toMatchObject({ baseline: true, led: [{ node: 'n1' }] });
@@ -44,8 +51,25 @@ describe('the baseline', () => {
     expect((await replab.run(up)).stderr).toContain('has no .sql');
     writeFileSync(join(folder, '02.sql.gz'), gzipSync('insert into t values (7);'));
     writeFileSync(join(folder, '01.sql'), 'create table t (id integer primary key);');
-    expect((await replab.run(up)).stderr).toContain('03.sh');
+    expect(await replab.run(up)).toMatchObject({
+      exit: 3,
+      stderr: expect.stringMatching(/03\.sh.*--setup/s),
+    });
+    rmSync(join(folder, '03.sh'));
+    await replab.ok(...up);
     expect(await valueOf(replab, 'sql', 'select id from t')).toBe(7);
+  });
+
+  test('kept data without a record of --init open only without it', async () => {
+    const { ok, say } = await cluster('--nodes', '1');
+    await ok('put', 'x', '1');
+    await ok('down', '--keep');
+    expect(await say(['up', '--init', writeSql('create table t (a);')])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringMatching(/no record of a complete load.*`replab up -c c1`/s),
+    });
+    await ok('up');
+    expect(await ok('get', 'x')).toBe('1\n');
   });
 
   test('check blames the cluster for a stale read, but not for a value of the baseline', async () => {

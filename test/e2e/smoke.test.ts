@@ -91,7 +91,10 @@ describe('smoke', () => {
 
   test('a run that cannot begin does not leave the JUnit file of an earlier one', async () => {
     const junit = join(tempDir(), 'smoke.xml');
-    writeFileSync(junit, '<testsuites tests="1" failures="0" errors="0"/>');
+    writeFileSync(
+      junit,
+      '<?xml version="1.0"?>\n<testsuites name="replab lab run" tests="1" failures="0" errors="0"/>',
+    );
     const env = { REPLAB_ENGINE_PATH: tempDir() };
     expect((await shell().run(['smoke', '--engine', 'redis', '--junit', junit], { env })).exit).toBe(7);
     expect(readFileSync(junit, 'utf8')).toContain('errors="1"');
