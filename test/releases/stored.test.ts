@@ -1,11 +1,10 @@
 import { hash } from 'node:crypto';
-import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import { savePass } from '../../src/app/challenges/passes.ts';
-import { paths } from '../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../src/cluster/state/take-down.ts';
 import { shell, type Shell } from '../e2e/replab.ts';
 import { installed } from '../support/installed.ts';
@@ -36,13 +35,6 @@ async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: s
   }
 }
 
-/** Kept data without a hash of their files refuse `init`, and open without it. */
-function dropUnprovenInit({ dir, cluster }: { dir: string; cluster: string }): void {
-  if (existsSync(paths.initHash(cluster))) return;
-  const file = join(dir, 'replab.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^init:.*\n/m, ''));
-}
-
 test.for([
   [answersName, ['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8', 'c626d1e7', '73d7577c']],
   [acceptedName, ['f1502d59', '53dd1ea8', 'c626d1e7', '73d7577c']],
@@ -61,8 +53,16 @@ describe.for(releases)('the data of %s give the answers that this release gave',
     const data = await open(release, recipe);
     if (recipe === 'leaderless') prolongHints(data.cluster);
     if (recipe === 'own-node') relocateProgram(data);
-    if (recipe === 'baseline') dropUnprovenInit(data);
     await expectWhole(data, release, recipe);
+  });
+});
+
+test('kept data without a hash refuse a file of --init that was modified after their creation', async () => {
+  const { own, dir } = await open('73d7577c', 'baseline');
+  writeFileSync(join(dir, 'schema.sql'), 'create table other (id integer primary key);');
+  expect(await own.say(['up', '-c', 'baseline', '--file', join(dir, 'replab.yaml')])).toMatchObject({
+    exit: 8,
+    stderr: expect.stringContaining('replab down -c baseline'),
   });
 });
 

@@ -12,7 +12,7 @@ import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
 import { loadInitFiles, readInitFile } from './init-file.ts';
 import { listInitFiles, type InitFiles } from './init-folder.ts';
-import { hashInitFiles } from './kept-init.ts';
+import { hashInitFiles, type InitIdentity } from './kept-init.ts';
 import type { FolderReport } from './folder-messages.ts';
 
 /** The checked files of one `--init`. */
@@ -24,8 +24,7 @@ interface InitPath {
 
 type InitSetting = { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>;
 
-export interface CheckedInit {
-  readonly hash: string;
+export interface CheckedInit extends InitIdentity {
   load(cluster: ClusterConnection): Promise<readonly FolderReport[]>;
 }
 
@@ -45,6 +44,7 @@ export async function readInitPaths(
 
   return {
     hash: hashInitFiles(paths.flatMap(({ sessions }) => sessions.flat().map(({ text }) => text))),
+    sources: [...given, ...lists.flatMap(({ sessions }) => sessions.flat().map(({ name }) => name))],
     async load(cluster) {
       for (const { sessions, listed } of paths)
         for (const files of sessions) await loadInitFiles(host, cluster, files, listed.layout);

@@ -4,11 +4,19 @@
  * start with other files is refused.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tryOr } from '../../lib/try-or.ts';
 import { ReplabError, stateFileError } from '../control/errors/errors.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
+import { findOtherVersion } from '../state/same-version.ts';
 import { paths } from '../state/state-dir.ts';
 import type { DumpText } from './dumps/contract.ts';
+
+export interface InitIdentity {
+  readonly hash: string;
+  /** The paths of the files and their folders. */
+  readonly sources: readonly string[];
+}
 
 const pieceBytes = 2 ** 20;
 
@@ -32,13 +40,25 @@ export function saveInitHash(dir: string, hash: string): void {
   }
 }
 
-/** Throws `kept-differs` unless the data are known to come from these files. */
-export function requireSameInit(cluster: string, dir: string, hash: string): void {
+/** Throws `kept-differs` unless the data come from these files. */
+export function requireSameInit(kept: ClusterRecord, dir: string, { hash, sources }: InitIdentity): void {
+  if (!existsSync(paths.initHash(dir)) && predateOlderData(sources, kept, dir)) saveInitHash(dir, hash);
   const saved = tryOr(() => readFileSync(paths.initHash(dir), 'utf8'), null);
   if (saved === hash) return;
   const why =
     saved === null
       ? 'It has no record of a complete load by --init, so its data may not be those of these files'
       : 'The files of --init have changed since the cluster loaded them';
-  throw new ReplabError('kept-differs', { cluster, field: 'init', why });
+  throw new ReplabError('kept-differs', { cluster: kept.spec.name, field: 'init', why });
+}
+
+/**
+ * The data of releases up to 0.6.0 have no hash. They get one if they have a baseline, which shows that their load was complete,
+ * and if no file has been modified since the cluster was created, together with its lock file.
+ */
+function predateOlderData(sources: readonly string[], kept: ClusterRecord, dir: string): boolean {
+  if (kept.baseline === undefined || findOtherVersion(kept) === null) return false;
+  const modifiedMs = (path: string): number => tryOr(() => statSync(path).mtimeMs, NaN);
+  const createdMs = modifiedMs(paths.lock(dir));
+  return sources.every((path) => modifiedMs(path) <= createdMs);
 }

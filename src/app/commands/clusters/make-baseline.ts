@@ -101,17 +101,18 @@ async function planKept(
   context: Context,
   { init, setup }: StartValues,
   kind: ClusterKind,
-  { spec: { name, config = {} }, baseline }: ClusterRecord,
+  kept: ClusterRecord,
 ): Promise<BaselinePlan> {
+  const { name, config = {} } = kept.spec;
   if (init.length > 0) {
     const spool = new Spool();
     const quiet = createInitHost(context, kind, () => {});
-    const { hash } = await readInitPaths(quiet, spool, init, { kind, config }).finally(() => spool.close());
-    requireSameInit(name, clusterDir(context.root, name), hash);
+    const checked = await readInitPaths(quiet, spool, init, { kind, config }).finally(() => spool.close());
+    requireSameInit(kept, clusterDir(context.root, name), checked);
   }
 
   const skipped = [...(init.length > 0 ? ['--init'] : []), ...(setup === null ? [] : ['--setup'])];
-  const saved = baseline === undefined ? 'They have no baseline' : '`reset` returns to their baseline';
+  const saved = kept.baseline === undefined ? 'They have no baseline' : '`reset` returns to their baseline';
   const make: BaselinePlan['make'] = async () => {
     context.announce(
       `replab skips ${skipped.join(' and ')}, because ${name} has kept data. ${saved}. To begin anew, first run \`replab down -c ${name}\`.`,
