@@ -1,3 +1,4 @@
+import { password } from '../../node/process/resp-client.ts';
 import type { ClusterConnection } from '../../../src/cluster/client/cluster-connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { at, node, sample, type NodeSample } from './sample.ts';
@@ -20,7 +21,7 @@ export function clusterAt(
   const snapshot = (): Promise<Snapshot> => Promise.resolve(sample({ nodes }));
   return {
     name: 't1',
-    password: '',
+    password,
     spec: {
       name: 't1',
       mode: 'single-leader',

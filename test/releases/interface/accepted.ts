@@ -57,4 +57,8 @@ export const accepted: readonly Accepted[] = [
     difference: /^library: value Cluster \.up\(0\)\.\*\[\]: now required$/,
     why: 'The record reads the last overload. `fixtures/released.mts` shows that the same calls compile.',
   },
+  {
+    difference: /^commands: replab (failover|promote|switchover) \.--shard: no longer default=0$/,
+    why: 'Shard 0 could be the healthy one, and lose writes. The changelog has the step.',
+  },
 ];

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 
 const { REDIS_URL, PORT } = process.env;
 if (!REDIS_URL || !PORT) throw new Error('REDIS_URL or PORT is empty');
-const { hostname, port } = new URL(REDIS_URL);
+const { hostname, port, password } = new URL(REDIS_URL);
 const open = () => connect(Number(port), hostname).on('error', ({ message }) => console.error(message));
 
 if (process.argv[2] === 'fragile')
@@ -17,10 +17,13 @@ if (process.argv[2] === 'fragile')
 createServer((_request, response) => {
   const socket = open();
   response.statusCode = 503;
-  socket.once('data', (reply) => {
-    if (reply.toString().startsWith(':')) response.statusCode = 200;
+  let replies = '';
+  socket.on('data', (bytes) => {
+    replies += bytes;
+    if (replies === '+OK\r\n') return;
+    if (replies.startsWith('+OK\r\n:')) response.statusCode = 200;
     socket.destroy();
   });
   socket.on('close', () => response.end());
-  socket.write('*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n');
+  socket.write(`AUTH ${password}\r\nINCR n\r\n`);
 }).listen(Number(PORT), '127.0.0.1');
