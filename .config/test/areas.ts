@@ -46,14 +46,14 @@ const areas: Readonly<Record<string, Area>> = {
   },
   redis: {
     isEngine: true,
-    files: ['engines/redis/*', 'wire/resp/*', 'e2e/engines/{redis*,clients}'],
+    files: ['engines/redis/*', 'e2e/engines/direct', 'wire/resp/*', 'e2e/engines/{redis*,clients}'],
   },
   mariadb: {
     isEngine: true,
     files: ['engines/mariadb/*', 'wire/mysql/*', 'e2e/engines/{mariadb*,copies,log-settings}'],
   },
   mysql: { isEngine: true, files: ['engines/mysql/*', 'wire/mysql/*', 'e2e/engines/mysql*'] },
-  etcd: { isEngine: true, files: ['e2e/engines/{etcd*,direct}'] },
+  etcd: { isEngine: true, files: ['engines/etcd*', 'e2e/engines/etcd*'] },
   couchdb: { isEngine: true, files: ['e2e/engines/{couchdb*,couchdb/*}'] },
   core: { files: ['e2e/package', 'releases/interface'] },
 };

@@ -3,7 +3,7 @@
  * their addresses, as Redis Sentinels do. But each pair of nodes has its own link in the proxy, with its own faults.
  *
  * So the hub finds out who calls. For example, n1 dials the hub of n2, and the hub hands the socket, unread, to the link
- * from n1 to n2. A process that belongs to no node gets the link from clients.
+ * from n1 to n2. A process that belongs to no node gets the link from clients, unless the service is `peer`.
  */
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
@@ -25,6 +25,9 @@ interface HubOptions extends Pick<LinkDependencies, 'counts'> {
   /** The link to the hub's node from a node, or from clients (null). Null if that link is closed. */
   linkFrom(caller: NodeId | null): Link | null;
 }
+
+/** The service on which servers trust each other without a login, as the members of etcd do. Only nodes may call it. */
+const nodesOnlyService = 'peer';
 
 class Hub {
   readonly #options: HubOptions;
@@ -71,8 +74,10 @@ class Hub {
    */
   async #pass(socket: Socket): Promise<void> {
     const { service, processes, counts, linkFrom } = this.#options;
+    const mayCall = (caller: NodeId | null): boolean =>
+      caller === null ? service !== nodesOnlyService : processes.has(caller);
     const link = await this.#findCaller(socket).then(
-      (caller) => (caller === null || processes.has(caller) ? linkFrom(caller) : null),
+      (caller) => (mayCall(caller) ? linkFrom(caller) : null),
       () => null,
     );
     if (link === null || socket.destroyed) return resetSocket(socket);

@@ -42,8 +42,6 @@ export interface Engine {
   readonly productTitle?: string;
   /** Replaces `name` in the refusal of a fault, if `--engine` does not take that word. */
   readonly refusalName?: string;
-  /** A sentence that `up` prints about every cluster of this engine. */
-  readonly warning?: string;
   /** The product that users mean by `--shards`, and that replab does not run. */
   readonly shardedProduct?: string;
   /** The first is the default. */

@@ -13,7 +13,7 @@ import type { Engine, Database, EngineMode } from './kind.ts';
 export interface ServerEngine
   extends
     Database,
-    Pick<Engine, 'aliases' | 'databaseNames' | 'loadReloader' | 'loadSettingTable' | 'warning' | 'wire'>,
+    Pick<Engine, 'aliases' | 'databaseNames' | 'loadReloader' | 'loadSettingTable' | 'wire'>,
     Partial<
       Pick<Engine, 'namesSuspects' | 'suspectsBothWays' | 'variables' | 'urlForms' | 'drops' | 'filters'>
     > {
@@ -27,7 +27,7 @@ export interface ServerEngine
     /** For engines that share a scheme: the name of the server's engine. It may reject as `checkServer` does. */
     identifyServer?(endpoint: Endpoint, signal: AbortSignal): Promise<string>;
   };
-  /** For servers without a login, whose HTTP interface answers only for a host name that is made from the password. */
+  /** For servers whose HTTP interface answers only for a host name that is made from the password. */
   nameHost?(password: string): string;
   /** Whether the error of a new connection is the server's refusal of the user or the password. */
   isLoginRefusal?(error: Error & { readonly code?: unknown; readonly errno?: unknown }): boolean;
@@ -35,7 +35,7 @@ export interface ServerEngine
   readonly login: Pick<Endpoint, 'user' | 'database'>;
   /** Its client libraries expect the URL of the server, and name the database in each call. */
   readonly urlOmitsDatabase?: true;
-  /** The user with all rights, if that of `login` lacks some. Both have the same password. */
+  /** The user with all rights, if `login` has none, or one that lacks some. Both have the same password. */
   readonly adminUser?: string;
   readonly modes: Readonly<Partial<Record<ModeName, ServerMode>>>;
   readonly sql?: Engine['sql'];

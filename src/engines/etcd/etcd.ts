@@ -1,6 +1,6 @@
 /** The descriptor of etcd: its names, packages, variables, and its options in the mode `single-leader`. */
 import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
-import { nameSecretHost } from './secret-host.ts';
+import { nameSecretHost, rootUser } from './login.ts';
 import { opensOlderData } from '../../cluster/servers/server-choice.ts';
 import { defineServerEngine } from '../engine-descriptor.ts';
 import { parseDuration } from '../../lib/duration.ts';
@@ -72,12 +72,17 @@ export const etcdEngine = defineServerEngine({
   attaching: { loadUrlReader: async () => (await import('./url.ts')).readEtcdUrl },
   nameHost: nameSecretHost,
   namesSuspects: 'none',
-  warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   variables: {
     url: 'ETCD_ENDPOINTS',
     words: ['etcd'],
-    list: ({ url }) => ({
-      ETCDCTL_ENDPOINTS: url,
+    // The clients of etcd take the login apart from the endpoints.
+    list: ({ host, port, user, password }) => ({
+      ETCD_ENDPOINTS: `http://${host}:${port}`,
+      ETCD_USERNAME: user,
+      ETCD_PASSWORD: password,
+      ETCDCTL_ENDPOINTS: `http://${host}:${port}`,
+      ETCDCTL_USER: user,
+      ETCDCTL_PASSWORD: password,
       // These lead to other servers, or demand TLS.
       ETCDCTL_DISCOVERY_SRV: null,
       ETCDCTL_CACERT: null,
@@ -87,7 +92,9 @@ export const etcdEngine = defineServerEngine({
       ETCDCTL_INSECURE_SKIP_TLS_VERIFY: null,
     }),
   },
+  // replab's own connections have no user, because they sign their token.
   login: { user: null, database: null },
+  adminUser: rootUser,
   lacks: {
     'a baseline with users, roles, revisions or older values': 'reset brings back only keys and leases',
   },

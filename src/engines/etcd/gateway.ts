@@ -9,7 +9,7 @@ import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/drivers/tls-options.ts';
-import { nameSecretHost } from './secret-host.ts';
+import { firstAuthRevision, nameSecretHost, signRootToken } from './login.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
 import type { LogPoint } from '../../replication/log/log-point.ts';
 import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
@@ -45,12 +45,16 @@ export class EtcdGateway {
   readonly #endpoint: Endpoint;
   readonly #socket: Socket;
   readonly #agent: OneSocketAgent;
+  /** Null unless replab has started the server. Such an endpoint has a password, but no user: replab signs its own token. */
+  readonly #tokenKey: string | null;
   #token: string | null = null;
 
   private constructor(endpoint: Endpoint, socket: Socket, tcp: Socket) {
     this.#endpoint = endpoint;
     this.#socket = tcp;
     this.#agent = new OneSocketAgent(socket);
+    this.#tokenKey = endpoint.user === null ? endpoint.password : null;
+    if (this.#tokenKey !== null) this.#token = signRootToken(this.#tokenKey, firstAuthRevision);
   }
 
   static async open(endpoint: Endpoint, signal: AbortSignal): Promise<EtcdGateway> {
@@ -80,15 +84,17 @@ export class EtcdGateway {
         return await this.#ask<T>(path, body, failsFast);
       } catch (error) {
         const isStale = error instanceof EtcdError && staleLogin.test(error.message);
-        if (!isStale || this.#endpoint.user === null || logins === maxLogins) throw error;
-        await this.#logIn();
+        if (!isStale || logins === maxLogins) throw error;
+        if (this.#tokenKey !== null) await this.#signAgain(this.#tokenKey);
+        else if (this.#endpoint.user !== null) await this.#logIn();
+        else throw error;
       }
     }
   }
 
   /** The messages of a response that never ends. The connection is of no use afterwards. */
   async *stream<T>(path: string, body: object): AsyncGenerator<T> {
-    const response = await this.#post(path, body, false);
+    const response = await this.#post(`/v3/${path}`, body, false);
     if (response.statusCode !== 200) throw readFailure(await text(response));
     try {
       let rest = '';
@@ -130,8 +136,14 @@ export class EtcdGateway {
     }
   }
 
+  /** Only the metrics tell the auth revision without a majority. */
+  async #signAgain(key: string): Promise<void> {
+    const metrics = await text(await this.#post('/metrics', {}, false));
+    this.#token = signRootToken(key, Number(/^etcd_debugging_auth_revision (.+)/m.exec(metrics)?.[1]));
+  }
+
   async #ask<T>(path: string, body: object, failsFast: boolean): Promise<T> {
-    const response = await this.#post(path, body, failsFast);
+    const response = await this.#post(`/v3/${path}`, body, failsFast);
     const answer = await text(response);
     if (response.statusCode === 404 && !answer.startsWith('{'))
       throw new EtcdError(
@@ -143,16 +155,15 @@ export class EtcdGateway {
 
   #post(path: string, body: object, failsFast: boolean): Promise<IncomingMessage> {
     if (!this.isOpen()) return Promise.reject(new Error(connectionEndings.earlier));
-    const { host, port, user, password, tls } = this.#endpoint;
-    // A cluster of replab has no login. Its password goes into the host name, which the server checks.
-    const name = user === null && password !== null ? nameSecretHost(password) : (tls?.name ?? host);
+    const { host, port, tls } = this.#endpoint;
+    const name = this.#tokenKey === null ? (tls?.name ?? host) : nameSecretHost(this.#tokenKey);
     const headers = {
       host: `${isIP(name) === 6 ? `[${name}]` : name}:${port}`,
       ...(this.#token === null ? {} : { authorization: this.#token }),
       ...(failsFast ? { 'grpc-metadata-hasleader': 'true' } : {}),
     };
     return new Promise((resolve, reject) => {
-      request({ agent: this.#agent, method: 'POST', path: `/v3/${path}`, headers }, resolve)
+      request({ agent: this.#agent, method: 'POST', path, headers }, resolve)
         .on('error', reject)
         .end(JSON.stringify(body));
     });

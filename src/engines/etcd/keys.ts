@@ -84,6 +84,9 @@ export async function watchEtcdChanges(
   const records: EngineLogRecord[] = [];
   if (first > end) return records;
   const last = Math.min(end, first + limit - 1);
+
+  // A watch cannot renew a stale token, but a read does.
+  await gateway.call('kv/range', { key: replabKeyRange.key, serializable: true });
   const watch = { create_request: { ...rangeEtcdKeys(null), start_revision: first } };
   for await (const changes of gateway.stream<Changes>('watch', watch)) {
     if (changes.compact_revision !== undefined) return Number(changes.compact_revision);

@@ -19,6 +19,9 @@ import { pollUntil } from '../../cluster/os/poll.ts';
 import { withEtcdGateway } from './gateway.ts';
 import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
 import { EtcdControl } from './control.ts';
+import { enableEtcdLogin } from './enable-login.ts';
+import { tokenKeyFile } from './login.ts';
+import { connectToSocketFile, openEtcdPorts, removeSocketFiles } from './ports.ts';
 import { majorityOf } from '../../replication/quorum.ts';
 import { resolveSettings } from '../../cluster/servers/setting-table.ts';
 import { etcdSettings, toEtcdFileValue } from './setting-table.ts';
@@ -30,6 +33,7 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
   // After SIGTERM, a leader first tries to hand over, which takes seconds when the others stop too. The log is safe.
   stopSignal: 'SIGKILL',
   control: (view) => new EtcdControl(view),
+  cleanUp: removeSocketFiles,
   // A new member listens first, and then asks each other one whether the cluster exists. Members that start together would
   // wait a second for each other, so the proxy refuses calls to a member until it serves.
   async awaitServices(node) {
@@ -49,14 +53,19 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
     const start = hasData ? await describeRestart(node) : await describeNewDisk(node);
     if (!hasData) await writeFile(join(node.dir, memberFile), randomUUID());
     await writeFile(file, JSON.stringify({ ...describeServer(node), ...start }, null, 2), { mode: 0o600 });
+    await writeFile(join(node.dir, tokenKeyFile), node.endpoint.password!, { mode: 0o600 });
+    await openEtcdPorts(node, enableEtcdLogin(node));
+
     // With a file, etcd ignores the ETCD_* variables, and `ps` does not show the secret host name.
-    return { server: [node.installation.server, '--config-file', file] };
+    const inOwnFolder = ['/bin/sh', '-c', 'cd "$0" && exec "$@"', node.dir];
+    return { server: [...inOwnFolder, node.installation.server, '--config-file', file] };
   },
 };
 
-function servesPeers({ endpoint: { host }, ports, signal }: ServerNode): Promise<boolean> {
+function servesPeers({ dir, signal }: ServerNode): Promise<boolean> {
+  const createConnection = () => connectToSocketFile(dir, 'peer');
   return new Promise((resolve) => {
-    get({ host, port: ports['peer'], path: '/version', agent: false, signal }, (answer) => {
+    get({ createConnection, path: '/version', headers: { connection: 'close' }, signal }, (answer) => {
       answer.resume();
       resolve(true);
     }).on('error', () => resolve(false));

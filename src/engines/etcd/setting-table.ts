@@ -15,7 +15,8 @@ import {
 import { parseDuration } from '../../lib/duration.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { findPeerUrl } from './members.ts';
-import { nameSecretHost } from './secret-host.ts';
+import { nameSecretHost, tokenKeyFile } from './login.ts';
+import { nameSocketFile } from './ports.ts';
 
 const readElectionMs = (options: ModeOptions): number =>
   Math.round(parseDuration(options['election-timeout'] ?? '1s')!);
@@ -30,18 +31,17 @@ const announced = {
   why: 'whoever discovers a member must meet the faults',
   owned: true,
 } as const;
+const atSocket = {
+  why: 'replab relays the ports, and keeps out other users of the machine',
+  owned: true,
+} as const;
 const smallDisk = 'a long load must not fill the disk';
 const retention = 'auto-compaction-retention';
 
 export const etcdSettings: readonly SettingDefinition[] = [
   { name: 'data-dir', ...sharedSettings.path, ofNode: ({ dir }) => join(dir, 'data') },
-  { name: 'listen-client-urls', ...sharedSettings.port, ofNode: ({ endpoint }) => urlAt(endpoint.port) },
-  {
-    name: 'listen-peer-urls',
-    ...sharedSettings.address,
-    value: sharedSettings.port.value,
-    ofNode: ({ ports }) => urlAt(ports['peer']!),
-  },
+  { name: 'listen-client-urls', ...atSocket, value: `unix://${nameSocketFile('client')}`, owned: '--port' },
+  { name: 'listen-peer-urls', ...atSocket, value: `unix://${nameSocketFile('peer')}` },
   { name: 'advertise-client-urls', ...announced, ofNode: ({ linkPort }) => urlAt(linkPort) },
   { name: 'initial-advertise-peer-urls', ...announced, ofNode: (node) => findPeerUrl(node, node.id) },
   { name: 'name', value: '(the node)', ...ofMembers, ofNode: ({ id }) => id },
@@ -56,6 +56,13 @@ export const etcdSettings: readonly SettingDefinition[] = [
     why: 'a web page must not reach the gateway',
     owned: true,
   },
+  {
+    name: 'auth-token',
+    value: `jwt,sign-method=HS256,priv-key=${tokenKeyFile},ttl=8760h`,
+    why: 'a member without a majority can check such a token, but cannot renew it',
+    owned: true,
+  },
+  { name: 'bcrypt-cost', value: 4, why: 'a login is fast, and the password is too long to guess' },
   {
     name: 'election-timeout',
     value: readElectionMs,

@@ -46,12 +46,12 @@ test('a one-way reset ends a stream that the receiver dialled, and so it cuts bo
 test('a hub gives each connection to the link of its caller, until the links are closed', async () => {
   const { proxy, faults, link } = await startNet(['n1', 'n2'], { isStream: true });
   const service = await listen();
-  await proxy.upstream('n1', { replicationPort: 1, clientPort: 1, servicePorts: { peer: service.port } });
+  await proxy.upstream('n1', { replicationPort: 1, clientPort: 1, servicePorts: { server: service.port } });
   // No other test gets this port after the hub has closed.
-  const wanted = { peer: await reserveHubPort(undefined) };
-  const { peer } = await proxy.openHubs('n1', ['peer'], { wanted });
+  const wanted = { server: await reserveHubPort(undefined) };
+  const { server: hub } = await proxy.openHubs('n1', ['server'], { wanted });
   const callAs = async (node: string): Promise<void> => {
-    const script = `net.connect(${peer}, '127.0.0.1').on('error', () => {}).write('${node}')`;
+    const script = `net.connect(${hub}, '127.0.0.1').on('error', () => {}).write('${node}')`;
     // The caller is a child of the process that the proxy knows.
     const shell = spawn('sh', ['-c', 'read go; "$0" -e "$1"; :', process.execPath, script]);
     onTestFinished(() => void shell.stdin.end());
@@ -63,13 +63,23 @@ test('a hub gives each connection to the link of its caller, until the links are
   await until('held bytes', async () => (await link(followerLink)).held.forward === 2);
   await callAs('n1');
   await until('the call to itself', () => service.text() === 'n1');
-  (await dial(peer!)).socket.write('app');
+  (await dial(hub!)).socket.write('app');
   await until('the call of a client', () => service.text() === 'n1app');
   expect(await link(linkName({ from: clientEndpoint, to: 'n1' }))).toMatchObject({ bytes: 3 });
   await faults();
   await until('the held call', () => service.text() === 'n1appn2');
   await proxy.closeLinks('n1');
-  expect((await dial(peer!)).error).toBe('ECONNREFUSED');
+  expect((await dial(hub!)).error).toBe('ECONNREFUSED');
+});
+
+test('the hub for peers resets a caller that is no node', async () => {
+  const { proxy } = await startNet(['n1'], { isStream: true });
+  const service = await listen();
+  await proxy.upstream('n1', { replicationPort: 1, clientPort: 1, servicePorts: { peer: service.port } });
+  const { peer } = await proxy.openHubs('n1', ['peer'], {});
+  const stranger = await dial(peer!);
+  await until('the reset', () => stranger.error === 'ECONNRESET');
+  expect(service.accepted).toHaveLength(0);
 });
 
 test('an entrance sends no RESP to the clients of other protocols', async () => {

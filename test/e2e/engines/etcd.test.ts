@@ -1,10 +1,12 @@
 // @module-tag full
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
 import { etcdEngine } from '../../../src/engines/etcd/etcd.ts';
-import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
+import { withEtcdGateway, type EtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { listEtcdMembers } from '../../../src/engines/etcd/members.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { longLimitMs } from '../../support/limits.ts';
@@ -19,6 +21,25 @@ async function readEpoch({ json }: Shell): Promise<number> {
   return Number.parseInt((await json<Snapshot>('status')).health.facts['epoch']!);
 }
 
+/** Lends replab's own connection to the address of the cluster. */
+async function asReplab<T>(replab: Shell, use: (gateway: EtcdGateway) => Promise<T>): Promise<T> {
+  const { address } = await replab.json<Snapshot>('status');
+  const record = JSON.parse(readFileSync(locateOnlyCluster(replab, 'cluster.json'), 'utf8')) as ClusterRecord;
+  return withEtcdGateway(buildEndpoint(etcdEngine, record, address!), AbortSignal.timeout(longLimitMs), use);
+}
+
+/** Posts to the HTTP API, with no login. */
+async function post({ json }: Shell, path: string, body: object): Promise<string> {
+  const { address, httpHost: host } = await json<{ address: string; httpHost: string }>('url');
+  return new Promise((resolve, reject) => {
+    request(`http://${address}/v3/${path}`, { method: 'POST', headers: { host } }, (reply) =>
+      resolve(text(reply)),
+    )
+      .on('error', reject)
+      .end(JSON.stringify(body));
+  });
+}
+
 /** n3 forgets its leader when it begins an election. */
 async function awaitCandidacy({ json }: Shell): Promise<void> {
   const hasBegun = async (): Promise<boolean> => {
@@ -29,6 +50,30 @@ async function awaitCandidacy({ json }: Shell): Promise<void> {
 }
 
 describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', () => {
+  test('kept data without a login get one, and `url` and `env` have it', { tags: 'commit' }, async () => {
+    const replab = await etcd('--nodes', '2');
+    const { ok } = replab;
+    const read = () => post(replab, 'kv/range', { key: btoa('x') });
+    await ok('put', 'x', 'secret');
+    expect(await read()).toContain('user name is empty');
+
+    await asReplab(replab, async (gateway) => {
+      await gateway.call('auth/user/changepw', { name: 'root', password: 'other' });
+      await gateway.call('auth/disable');
+    });
+    expect(await read()).toContain(btoa('secret'));
+    await ok('down', '--keep');
+    await ok('up');
+    expect(await read()).toContain('user name is empty');
+    expect(await ok('get', 'x')).toBe('secret\n');
+
+    const { username: name, password, origin } = new URL(await ok('url'));
+    expect(await post(replab, 'auth/authenticate', { name, password })).toContain('"token"');
+    const env = await ok('env');
+    expect(env).toMatch(new RegExp(`ETCD_ENDPOINTS='?${origin}`));
+    expect(env).toMatch(new RegExp(`ETCDCTL_PASSWORD='?${password}`));
+  });
+
   test('a follower catches up from a saved disk, unless that is from before a wipe or reset', async () => {
     const replab = await etcd();
     const { ok, say } = replab;
@@ -58,6 +103,9 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', () => {
     const replab = await etcd();
     const { ok, say, json } = replab;
     await ok('put', 'x', 'old', '--at', 'n3');
+    // A new role makes all tokens stale, so replab has to sign another one at the isolated member.
+    await asReplab(replab, (gateway) => gateway.call('auth/role/add', { name: 'reader' }));
+    await ok('put', 'y', '1');
     await ok('wait', 'caught-up');
     const epoch = await readEpoch(replab);
     await ok('isolate', 'n3');
@@ -71,11 +119,7 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', () => {
     expect(await readEpoch(replab)).toBe(epoch);
 
     const { address, nodes } = await json<Snapshot>('status');
-    const record = JSON.parse(
-      readFileSync(locateOnlyCluster(replab, 'cluster.json'), 'utf8'),
-    ) as ClusterRecord;
-    const endpoint = buildEndpoint(etcdEngine, record, address!);
-    const members = await withEtcdGateway(endpoint, AbortSignal.timeout(longLimitMs), listEtcdMembers);
+    const members = await asReplab(replab, listEtcdMembers);
     for (const node of nodes)
       expect(members.find(({ name }) => name === node.id)).toMatchObject({
         clientURLs: [`http://${node.address.client}`],

@@ -133,11 +133,9 @@ function upText(
   style: Style,
 ): string {
   const warnings = kind.descriptor.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
-  const { warning } = kind.engine;
   const notes = [
     ...describeVerifiedLinks(verified, style),
     ...describeStartLag(kind.lagging(spec.options), snapshot),
-    ...(warning === undefined ? [] : [style.caution(warning)]),
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
     ...(serverChange ? [style.caution(serverChange)] : []),

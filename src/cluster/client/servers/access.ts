@@ -17,8 +17,7 @@ export function createServerAccess(engine: ServerEngine): EngineAccess {
   return {
     connect: (cluster, target) => new DriverConnection(engine, cluster, target),
     readLog: async (...args) => (await import('./server-log.ts')).openServerLog(...args),
-    // A server with `nameHost` has no login. A secret value of the HTTP header `Host` takes the place of a password.
-    needsPassword: engine.nameHost === undefined,
+    needsPassword: true,
     roundTrips: 3,
     askLedEpoch: (cluster, target, _shard, withinMs) => askLedEpoch(engine, cluster, target, withinMs),
     readKeys(cluster, snapshot, view, prefix) {
@@ -71,14 +70,13 @@ function revealUrl(
   }
 
   const { host, port, user: usualUser, password, database } = findDriverEndpoint(engine, cluster, target);
-  const user = isAdmin ? (engine.adminUser ?? usualUser) : usualUser;
-  if (engine.nameHost !== undefined)
-    return { url: `${engine.schemes[0]}://${host}:${port}`, httpHost: engine.nameHost(password!) };
+  const user = isAdmin || usualUser === null ? (engine.adminUser ?? usualUser) : usualUser;
 
   // With the password, any program can write. So checkers may no longer assume that a history has all writes.
   endClientFact(cluster.dir, 'password-is-secret');
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
   const path = database === null || engine.urlOmitsDatabase ? '' : `/${encodeURIComponent(database)}`;
-  return { url: `${engine.schemes[0]}://${login}${host}:${port}${path}` };
+  const url = `${engine.schemes[0]}://${login}${host}:${port}${path}`;
+  return engine.nameHost === undefined ? { url } : { url, httpHost: engine.nameHost(password!) };
 }
