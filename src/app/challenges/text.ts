@@ -2,6 +2,7 @@ import type { Quantiles } from '../../cluster/load/quantiles.ts';
 import { countCells } from '../../lib/cells.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { hideSecrets } from '../../lib/command-secrets.ts';
 import { formatJunit } from '../../lib/junit.ts';
 import type { Style } from '../../lib/style.ts';
 import { count } from '../../lib/text.ts';
@@ -143,7 +144,7 @@ export function formatChallengeJunit(finished: FinishedChallenge): string {
         ? null
         : {
             element: demand.verdict === 'violated' ? ('failure' as const) : ('error' as const),
-            text: [demand.sentence, ...drawWitness(demand), ...output, again].join('\n'),
+            text: hideSecrets(again, [demand.sentence, ...drawWitness(demand), ...output, again].join('\n')),
           },
   }));
   return formatJunit('replab challenge', [{ name, ms: tookMs, properties: { seed }, cases }]);

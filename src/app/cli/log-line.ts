@@ -6,6 +6,7 @@ import { appendToCommandLog } from '../../cluster/state/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Command } from '../commands/command.ts';
+import { hideSecrets } from '../../lib/command-secrets.ts';
 import { withoutPassword } from '../../lib/url-password.ts';
 
 export interface RunningLine {
@@ -25,6 +26,9 @@ function isWorthKeeping(input: Buffer): boolean {
 
 /** These change nothing, but a run without them would be another run. */
 const readers = ['get', 'wait'];
+
+/** These take a program or its settings. The words of other commands are data, which a script has to repeat exactly. */
+const takesSecrets = ['up', 'run', 'sweep', 'drill'];
 
 /**
  * Adds a command line that has ended to the log of its cluster, from which `report` makes the script that repeats a run.
@@ -48,7 +52,8 @@ export function appendLine(
     rng.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(rng.seed)] : [];
   // People pass a page on, and `sink` takes the URL of their real database.
-  const line = [name, ...seed, ...words.map(withoutPassword)].map(quoteLiterally).join(' ');
+  const typed = [name, ...seed, ...words.map(withoutPassword)].map(quoteLiterally).join(' ');
+  const line = takesSecrets.includes(name) ? hideSecrets(typed) : typed;
   try {
     appendToCommandLog(clusterDir(root, nameCluster() ?? onlyCluster(root)), {
       line,

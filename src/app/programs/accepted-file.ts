@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { Document, isMap, isScalar, isSeq, Scalar, YAMLSeq, type YAMLMap } from 'yaml';
+import { Document, isMap, isPair, isScalar, isSeq, Scalar, visit, YAMLSeq, type YAMLMap } from 'yaml';
 import type { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { decodeUserText, tooLarge } from '../../cluster/user-files/read.ts';
 import { replaceUserFile } from '../../cluster/user-files/replace.ts';
 import { mistakeInYaml, parseUserYaml, readUserYaml, type UserYaml } from '../../cluster/user-files/yaml.ts';
+import { hideSecrets } from '../../lib/command-secrets.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 
 /** The names under which each section has the two fields that say what was tried. */
@@ -50,12 +51,13 @@ export class AcceptedFile {
   readonly #nodes = new Map<AcceptedEntry, YAMLMap>();
   #hasChanged = false;
 
-  /** Throws `usage`, with the line of the mistake. `yaml` stands in for the content of the file. */
+  /** Throws `usage`, with the line of the mistake. `hide` removes the running command's secrets. `yaml` stands in for the content of the file. */
   constructor(
     command: string,
     path: string,
     section: AcceptedSection,
     words: AcceptedWords,
+    hide: (text: string) => string = String,
     yaml?: UserYaml,
   ) {
     this.#command = command;
@@ -74,6 +76,7 @@ export class AcceptedFile {
       return;
     }
     this.#checkHead(document.contents);
+    this.#removeSecrets(hide);
     const list = document.get(section, true);
     if (isBlank(list)) return;
     if (!isSeq<YAMLMap>(list))
@@ -146,7 +149,22 @@ export class AcceptedFile {
     const name = `The new content of ${this.#path}`;
     if (bytes.length > inputLimits.accepted.bytes) throw tooLarge(name, inputLimits.accepted);
     const yaml = parseUserYaml(this.#command, name, decodeUserText(bytes, name), inputLimits.accepted);
-    return new AcceptedFile(this.#command, name, this.#section, this.#words, yaml);
+    return new AcceptedFile(this.#command, name, this.#section, this.#words, String, yaml);
+  }
+
+  /** Files of earlier releases have commands with their secrets. The entries lack them, and so does the next `write`. */
+  #removeSecrets(hide: (text: string) => string): void {
+    visit(this.#yaml.document, {
+      Scalar: (key, node, ancestors) => {
+        if (key === 'key' || typeof node.value !== 'string') return;
+        const field = String(ancestors.findLast(isPair)?.key);
+        if (!['command', 'statement', 'places'].includes(field)) return;
+        const hidden = field === 'command' ? hideSecrets(node.value) : hide(node.value);
+        if (hidden === node.value) return;
+        node.value = hidden;
+        this.#hasChanged = true;
+      },
+    });
   }
 
   #listInLine(texts: readonly string[]): YAMLSeq {

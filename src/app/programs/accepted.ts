@@ -6,8 +6,10 @@ import { matchExtension } from '../../cluster/user-files/read.ts';
 import { requireWritable } from '../../cluster/user-files/replace.ts';
 import { quoteWord, splitWords } from '../../lib/shell-words.ts';
 import { hidePasswords } from '../../lib/url-password.ts';
+import { hideSecrets } from '../../lib/command-secrets.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
 import type { ProgramHost } from './host.ts';
+import { createProgramHider, type SecretOptions } from './program-secrets.ts';
 
 export type { AcceptedResult };
 
@@ -40,14 +42,15 @@ export function locateAccepted(
 
 /** Throws `usage`, so call it before the cluster starts. */
 export async function openAccepted(
-  host: Pick<ProgramHost, 'optionsFile'>,
+  host: Pick<ProgramHost, 'optionsFile' | 'typed'>,
   section: AcceptedSection,
   command: readonly string[],
-  { accept, accepted }: AcceptOptions,
+  options: AcceptOptions & SecretOptions,
   allowed: AcceptedWords,
 ): Promise<AcceptedResults> {
+  const { accept, accepted } = options;
   const owner = section === 'stale-reads' ? 'run' : section;
-  const path = locateAccepted(host, { accept, accepted });
+  const path = locateAccepted(host, options);
   if (accept && path === 'none')
     throw usageError(owner, '--accept needs a file to write, but --accepted is none.');
   if (accept) requireWritable(owner, path);
@@ -56,9 +59,12 @@ export async function openAccepted(
   else if (!existsSync(path))
     throw usageError(owner, `--accepted names ${path}, but there is no such file. --accept makes it.`);
   const { AcceptedFile } = await import('./accepted-file.ts');
+  const hide = createProgramHider(host, command, options);
+  const clean = (result: AcceptedResult): AcceptedResult => hideInResult(result, hide);
+  const readFile = () => new AcceptedFile(owner, path, section, allowed, hide);
   // The parsed YAML is many times larger than its entries, so only these stay in memory.
-  let { entries } = new AcceptedFile(owner, path, section, allowed);
-  const line = command.map((word) => quoteWord(hidePasswords(word))).join(' ');
+  let { entries } = readFile();
+  const line = hideSecrets(command.map((word) => quoteWord(hidePasswords(word))).join(' '));
   const isOwn = (entry: AcceptedEntry): boolean => entry.command === '' || isSameCommand(entry.command, line);
   const listSame = (result: AcceptedResult, among: readonly AcceptedEntry[]): readonly AcceptedEntry[] => {
     const key = identify(result);
@@ -67,15 +73,17 @@ export async function openAccepted(
   };
   const find = (result: AcceptedResult, among: readonly AcceptedEntry[]): AcceptedEntry | undefined =>
     listSame(result, among).find((entry) =>
-      listLocations(result).every((location) => entry.places?.includes(location)),
+      (result.places ?? []).every((location) => entry.places?.includes(location)),
     );
   return {
     path,
-    find: (result) => find(result, entries),
-    listCommands: (result) =>
-      entries.flatMap((entry) => (identify(entry) === identify(result) ? entry.command : [])),
+    find: (result) => find(clean(result), entries),
+    listCommands(result) {
+      const key = identify(clean(result));
+      return entries.flatMap((entry) => (identify(entry) === key ? entry.command : []));
+    },
     listGone(present, wasTried, isWhole) {
-      const keys = new Set(present.map(identify));
+      const keys = new Set(present.map(clean).map(identify));
       return entries.filter(
         (entry) =>
           !keys.has(identify(entry)) &&
@@ -85,22 +93,15 @@ export async function openAccepted(
     },
     save(added, gone) {
       // A person or another command may have changed the file during the run.
-      const file = new AcceptedFile(owner, path, section, allowed);
+      const file = readFile();
       const goneKeys = new Set(gone.map(identify));
       for (const entry of file.entries) if (isOwn(entry) && goneKeys.has(identify(entry))) file.remove(entry);
-      for (const result of added) {
+      for (const result of added.map(clean)) {
         if (find(result, file.entries) !== undefined) continue;
         const own = listSame(result, file.entries).find(isOwn);
-        const locations = [...new Set([...(own?.places ?? []), ...listLocations(result)])].toSorted();
+        const locations = [...new Set([...(own?.places ?? []), ...(result.places ?? [])])].toSorted();
         if (own !== undefined) file.setLocations(own, locations);
-        else
-          file.add({
-            ...result,
-            statement: normalize(result.statement),
-            places: locations,
-            command: line,
-            reason: '',
-          });
+        else file.add({ ...result, places: locations, command: line, reason: '' });
       }
       file.write();
       entries = file.entries;
@@ -128,6 +129,10 @@ function mayHide(hidden: string, word: string): boolean {
   return new RegExp(`^${parts.join('.+')}$`, 's').test(word);
 }
 
+function hideInResult(result: AcceptedResult, hide: (text: string) => string): AcceptedResult {
+  return { ...result, statement: normalize(hide(result.statement)), places: result.places?.map(hide) ?? [] };
+}
+
 /** Caches `identify`, because each lookup calls it for all entries. */
 const identities = new WeakMap<AcceptedResult, string>();
 
@@ -140,9 +145,5 @@ function buildIdentity({ statement, trap, result }: AcceptedResult): string {
 }
 
 function normalize(statement: string): string {
-  return hidePasswords(statement).replaceAll(/\s+/g, ' ').trim();
-}
-
-function listLocations({ places: locations = [] }: AcceptedResult): readonly string[] {
-  return locations.map((location) => hidePasswords(location));
+  return statement.replaceAll(/\s+/g, ' ').trim();
 }

@@ -1,4 +1,5 @@
 import type { Recording } from '../../cluster/recording/recording.ts';
+import { hideSecrets } from '../../lib/command-secrets.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { JudgedDemand } from '../../verify/challenges/verdict.ts';
 import type { Operation } from '../../verify/history/operation.ts';
@@ -47,7 +48,7 @@ export async function describeChallengeRun(
     ...run,
     title: `Challenge ${name}`,
     verdict,
-    again: [again],
+    again: [hideSecrets(again)],
     timelines: [...isolateWitness(whole), whole].map((one) => ({ ...one, notes: [...one.notes, ...clock] })),
   };
 }

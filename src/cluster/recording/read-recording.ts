@@ -6,9 +6,10 @@
  */
 import { chmodSync, copyFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createSecretHider } from '../../lib/command-secrets.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { exchangesFrames } from '../../model/spec.ts';
+import { exchangesFrames, type ClusterSpec } from '../../model/spec.ts';
 import { isSpec, readRecord } from '../state/cluster-record.ts';
 import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { snapshotJournal } from '../state/recording-facts.ts';
@@ -124,7 +125,27 @@ function readAbout(dir: string): About | string {
   if (read.type !== 'record') return 'Its cluster.json cannot be used';
   const { spec, recording } = read.record;
   if (recording === undefined) return 'An older version of replab has run this cluster';
-  return { schema: aboutSchema, spec, version: recording.version, originMs: recording.originMs };
+  return {
+    schema: aboutSchema,
+    spec: withoutSecrets(spec),
+    version: recording.version,
+    originMs: recording.originMs,
+  };
+}
+
+function withoutSecrets(spec: ClusterSpec): ClusterSpec {
+  const { program, config } = spec;
+  const settings = Object.entries(config ?? {}).map(([name, value]) => {
+    const setting = `${name}=${value}`;
+    return [name, createSecretHider(['--config', setting])(setting).slice(name.length + 1)] as const;
+  });
+  return {
+    ...spec,
+    ...(program && {
+      program: { ...program, command: createSecretHider([program.command])(program.command) },
+    }),
+    ...(config && { config: Object.fromEntries(settings) }),
+  };
 }
 
 function copyIfThere(from: string, to: string): void {

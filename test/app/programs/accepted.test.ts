@@ -47,6 +47,18 @@ test.for([
   expect(accepted.listGone([], () => true, true)).toHaveLength(isSame ? 1 : 0);
 });
 
+test('an entry with a secret still matches, and a save removes the secrets of all sections', async () => {
+  const own = { ...twice('SET Tulip41', 'Tulip41'), command: "sh -c 'API_TOKEN=Tulip41 app | cat'" };
+  const other = { scenario: 'kill', engine: 'redis', result: 'hang', command: 'probe --password test' };
+  const text = JSON.stringify({ version: 1, sweep: [own], drill: [other] });
+  const accepted = await open(text, ['sh', '-c', 'API_TOKEN=Tulip41 app | cat']);
+  expect(accepted.find(twice('SET Tulip41', 'Tulip41'))).toBeDefined();
+  expect(accepted.listGone([], () => false, true)).toHaveLength(1);
+  accepted.save([], []);
+  expect(readFileSync(accepted.path, 'utf8')).not.toMatch(/Tulip41|test/);
+  expect(readFileSync(accepted.path, 'utf8')).toContain('API_TOKEN=… app | cat');
+});
+
 const kept = `  # about b
   - statement: b  *
     trap: hang

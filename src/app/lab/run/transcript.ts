@@ -1,4 +1,5 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
+import { hideSecrets } from '../../../lib/command-secrets.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { StoryCommand, StoryPart, TimeRange, Tone } from '../../page/page-data.ts';
@@ -34,6 +35,17 @@ export interface LabEnding {
 
 const maxOutputLetters = 4000;
 
+/** Hides the secrets of a line with settings, or with a URL of the user's own. Other lines have only data. */
+function hideSecretsOf(line: string, text = line): string {
+  return /\s--(?:env|config)\b|^\W*(?:replab )?(?:sink|attach) /.test(line) ? hideSecrets(line, text) : text;
+}
+
+function hideSecretsInPart(part: LabPart): LabPart {
+  if (part.kind !== 'block') return part;
+  const commands = part.block.commands.map((one) => ({ ...one, text: hideSecretsOf(one.text) }));
+  return { ...part, block: { ...part.block, commands } };
+}
+
 /** Remembers what each line of a lab has done, for the page of the run. All maps are by the line in the lab's file. */
 export class LabTranscript {
   readonly #lab: Lab;
@@ -45,11 +57,13 @@ export class LabTranscript {
   readonly observations = new Map<number, Observation | null>();
 
   constructor(lab: Lab) {
-    this.#lab = lab;
+    const sections = lab.sections.map((one) => ({ ...one, parts: one.parts.map(hideSecretsInPart) }));
+    this.#lab = { ...lab, sections };
   }
 
-  /** The command has just ended. */
-  addCommand(step: LabStep): LabStep {
+  /** The command has just ended. Returns its step as files may show it. */
+  addCommand(ended: LabStep): LabStep {
+    const step = { ...ended, text: hideSecretsOf(ended.text), said: hideSecretsOf(ended.text, ended.said) };
     const toMs = Date.now() + 1;
     this.#commands.set(step.line, { step, during: { fromMs: toMs - step.ms - 2, toMs } });
     return step;

@@ -1,0 +1,88 @@
+/**
+ * Keeps the secrets of a user's command out of the files that replab writes. A secret is known by its name:
+ *
+ *     command   sh -c 'PGPASSWORD=test psql' --api-token Tulip42
+ *     text      PGPASSWORD=test failed the test with Tulip42
+ *     written   PGPASSWORD=… failed the test with …
+ *
+ * Only the command is searched for names. So the data in a report stay as they are, even a key that is called `token`.
+ */
+import { quoteWord, splitWords } from './shell-words.ts';
+import { hidePasswords, mayBeOrdinary } from './url-password.ts';
+
+interface Secret {
+  /** The text before the value: a variable, an option, or the user of a DSN. */
+  readonly name: string;
+  readonly value: string;
+}
+
+const secretWord = '(?:passw(?:or)?d|pwd|secret|token)';
+const secretName = String.raw`(?<![\w.-])[\w.-]{0,64}?${secretWord}[\w.-]{0,64}`;
+const secretOption = new RegExp(`^(?=-)${secretName}$`, 'i');
+const wholeAssignment = new RegExp(`^(?:--env=|\\w+:)?(?<name>${secretName})==?(?<value>.+)`, 'is');
+/** Values of `--env` that stand for another value, as in `DB_PASSWORD=redis,password`. */
+const envKeywords = /^(?:\w+,)*(?:password|keep)(?:,\w+)*$/i;
+/** `TOKEN_STORE=redis_main` is about a secret, but its value may well be in other texts. */
+const aboutSecret = new RegExp(`${secretWord}(?!$|.*(?:key|${secretWord}))`, 'i');
+
+/** A value in a line of the shell. One that begins with `$` only refers to a secret. */
+const shellValue = String.raw`(?!"?\$[\w{(])(?:"(?<value>(?:[^"\\]|\\.)*)"|'(?<value>[^']*)'|(?<value>(?:\\.|[^\s;&|'"])+))`;
+const secretsInWord = [
+  // `API_TOKEN=x`, `--password=x`, and `"token": "x"` in JSON.
+  String.raw`(?<name>${secretName})(?:=(?!=)|["']:\s*|:\s+)${shellValue}`,
+  // `--password x`
+  String.raw`(?=-)(?<name>${secretName})[ \t]+(?!-)${shellValue}`,
+  // `"API_TOKEN=x y"`
+  String.raw`(?<quote>["'])(?<name>${secretName})=(?!\$)(?<value>.+?)\k<quote>`,
+  // The DSN of Go's driver for MySQL: `app:x@tcp(db)/shop`.
+  String.raw`(?<![^\s='"])(?<name>[^\s:='"]+):(?!//)(?<value>\S{1,256})@(?:(?:tcp[46]?|unix)\(|/)`,
+].map((pattern) => new RegExp(pattern, 'gi'));
+
+/** Returns a function that hides the secrets of these words, and the passwords of all URLs, in any text. */
+export function createSecretHider(command: readonly string[]): (text: string) => string {
+  const secrets = command.flatMap((word, at) => findSecrets(word, command[at - 1] ?? ''));
+  // One secret can begin with another, so the longer one goes first.
+  const patterns = secrets
+    .filter(({ value }) => value !== '' && value !== '…')
+    .toSorted((a, b) => b.value.length - a.value.length)
+    .map(toPattern);
+  if (patterns.length === 0) return (text) => hidePasswords(text);
+  const anySecret = new RegExp(patterns.join('|'), 'g');
+  return (text) => hidePasswords(text).replaceAll(anySecret, '…');
+}
+
+/** Hides the secrets of a command line in that line, or in another text. */
+export function hideSecrets(line: string, text = line): string {
+  const split = splitWords(line);
+  return createSecretHider(split.type === 'words' ? split.words.map((word) => word.text) : [line])(text);
+}
+
+function findSecrets(word: string, before: string): readonly Secret[] {
+  if (secretOption.test(before) && !word.startsWith('-')) return [{ name: before, value: word }];
+
+  // After these words, `NAME=a b` is one value. Elsewhere it may be a line of the shell that runs `b`.
+  const isOneValue = word.startsWith('-') || /^(?:--env|--config|env|-e|\w+=.*)$/s.test(before);
+  const whole = wholeAssignment.exec(word)?.groups as Secret | undefined;
+  if (isOneValue && whole !== undefined) {
+    const isEnvOption = before === '--env' || word.startsWith('--env=');
+    if (isEnvOption && envKeywords.test(whole.value)) return [];
+    // A replay needs a server's settings, such as `password_encryption=md5`.
+    if (before === '--config' && aboutSecret.test(whole.name)) return [];
+    return [whole];
+  }
+
+  const matches = secretsInWord.flatMap((pattern) => [...word.matchAll(pattern)]);
+  return matches.map(({ groups }) => groups as unknown as Secret);
+}
+
+/** A value that could be an ordinary word or name matches only after its name. Any other matches anywhere. */
+function toPattern({ name, value }: Secret): string {
+  const inQuotes = value.replaceAll("'", String.raw`'\''`);
+  // A word with a line break is quoted as `$'\012…'`.
+  const inEscapedQuotes = quoteWord(`\n${value}`).slice(String.raw`$'\012`.length, -1);
+  const spellings = [inQuotes, inEscapedQuotes, JSON.stringify(value).slice(1, -1), value];
+  const anySpelling = `(?:${spellings.map((one) => RegExp.escape(one)).join('|')})`;
+
+  if (!mayBeOrdinary(value) && !aboutSecret.test(name)) return anySpelling;
+  return String.raw`(?<=(?<![A-Za-z_])${RegExp.escape(name)}(?:\W|\\\d{3}){1,12})${anySpelling}(?!\w)`;
+}

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { createSecretHider, hideSecrets } from '../../src/lib/command-secrets.ts';
+import { quoteWord } from '../../src/lib/shell-words.ts';
+
+test.for([
+  ['app --password=test test', 'app --password=… test'],
+  ['app --api-token test test', 'app --api-token … test'],
+  ["app --secret 'a b' c", "app --secret '…' c"],
+  ["app '--pwd=a b'", "app '--pwd=…'"],
+  ["up --env 'API_TOKEN=a $b' --env DB_PWD==x", "up --env 'API_TOKEN=…' --env DB_PWD==…"],
+  ['up --config n2:ldap_password=x', 'up --config n2:ldap_password=…'],
+  ["sh -c 'PGPASSWORD=x psql; app --token y'", "sh -c 'PGPASSWORD=… psql; app --token …'"],
+  [`sh -c 'A_SECRET="a b" env "B_SECRET=c d" app'`, `sh -c 'A_SECRET="…" env "B_SECRET=…" app'`],
+  [`curl -H 'X-Token: a' -d '{"password":"b"}'`, `curl -H 'X-Token: …' -d '{"password":"…"}'`],
+  ["app 'shop:p@ss@tcp(db)/shop' DSN=me:x@/shop", "app 'shop:…@tcp(db)/shop' DSN=me:…@/shop"],
+  ['app amqp://me:x@h', 'app amqp://me@h'],
+] as const)('%s is written as %s', ([line, written]) => {
+  expect(hideSecrets(line)).toBe(written);
+  expect(hideSecrets(written)).toBe(written);
+});
+
+test.for([
+  'npm run token:refresh',
+  'app token 5',
+  'up --config password_encryption=md5',
+  'app --no-password --fast',
+  `sh -c 'PGPASSWORD=$PW app --token "$T"'`,
+  'run --env DB_PASSWORD=password --env API_TOKEN=keep',
+])('%s has no secret', (line) => expect(hideSecrets(line)).toBe(line));
+
+test.for(["PGPASSWORD='a b' app", "set -e\nPGPASSWORD='a b' app", `app --token "it's"`])(
+  'quoting does not save the secret of %j',
+  (script) => expect(hideSecrets(`sh -c ${quoteWord(script)}`)).not.toMatch(/a b|it/),
+);
+
+test('output loses a distinctive secret anywhere, and keeps ordinary words and data', () => {
+  const hide = createSecretHider(['env', 'API_TOKEN=Tulip42', 'PGPASSWORD=test', 'TOKEN_TABLE=app_keys']);
+  expect(hide('Tulip42 failed the test of app_keys with token=5')).toBe(
+    '… failed the test of app_keys with token=5',
+  );
+});
