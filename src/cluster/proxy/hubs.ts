@@ -12,7 +12,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { KeptPort } from './kept-port.ts';
 import { createLink, isLinkHeld, type Link, type LinkDependencies } from './link.ts';
 import type { ProxyMethods } from './message.ts';
-import { findSocketOwner, type ProcessRoots } from './process-sockets.ts';
+import { findSocketOwner, type ProcessRoots } from '../os/process-sockets.ts';
 import { resetSocket } from './socket.ts';
 import { parseSourceAddress } from '../os/source-address.ts';
 

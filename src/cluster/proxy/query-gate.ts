@@ -13,7 +13,7 @@ import type { GateRule, GateView, RequestKind, WaitingRequest } from '../../mode
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Blackhole } from './blackhole.ts';
 import { ClientRequests, findRequestKind, isCancelRequest } from './client-requests.ts';
-import { findSocketOwner } from './process-sockets.ts';
+import { findSocketOwner } from '../os/process-sockets.ts';
 import { resetSocket } from './socket.ts';
 
 /** Takes each chunk of a client before it is written to the node. `replyNumber` changes with each reply. */

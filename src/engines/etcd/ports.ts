@@ -10,8 +10,7 @@ import { rm } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { findSocketOwner } from '../../cluster/proxy/process-sockets.ts';
-import { resetSocket } from '../../cluster/proxy/socket.ts';
+import { findSocketOwner } from '../../cluster/os/process-sockets.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 
 type Service = 'client' | 'peer';
@@ -57,12 +56,12 @@ async function relay(
   admits: (caller: Socket) => Promise<boolean>,
 ): Promise<void> {
   const pass = async (caller: Socket): Promise<void> => {
-    if (!(await admits(caller))) return resetSocket(caller);
-    await pipeline(caller, connectToSocketFile(dir, service), caller);
+    if (await admits(caller)) await pipeline(caller, connectToSocketFile(dir, service), caller);
+    else caller.resetAndDestroy();
   };
   const server = createServer({ noDelay: true }, (caller) => {
     caller.on('error', () => {});
-    pass(caller).catch(() => resetSocket(caller));
+    pass(caller).catch(() => caller.destroy());
   });
   signal.throwIfAborted();
   await once(server.listen({ host: '127.0.0.1', port, signal }), 'listening');

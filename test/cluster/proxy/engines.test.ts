@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseLsof } from '../../../src/cluster/proxy/process-sockets.ts';
+import { parseLsof } from '../../../src/cluster/os/process-sockets.ts';
 import { reserveHubPort } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { connectivityUnder } from '../../../src/faults/connectivity.ts';
 import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';

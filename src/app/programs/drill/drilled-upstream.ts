@@ -12,7 +12,7 @@ import { connect } from 'node:net';
 import type { NodeAction } from '../../../cluster/control/message.ts';
 import { within } from '../../../cluster/os/poll.ts';
 import { startProxy, type Proxy } from '../../../cluster/proxy/host.ts';
-import { listSockets } from '../../../cluster/proxy/process-sockets.ts';
+import { listSockets } from '../../../cluster/os/process-sockets.ts';
 import type { ActiveFault } from '../../../faults/fault.ts';
 import type { FlowFaultParams } from '../../../model/fault-params.ts';
 import { assert } from '../../../lib/assert.ts';

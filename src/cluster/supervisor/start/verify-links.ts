@@ -3,7 +3,7 @@ import type { LinkView } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { pollUntil } from '../../os/poll.ts';
-import { listSockets } from '../../proxy/process-sockets.ts';
+import { listSockets } from '../../os/process-sockets.ts';
 import type { RunningCluster } from '../cluster.ts';
 
 /** A server has this long to connect to another one. */

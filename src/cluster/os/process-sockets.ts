@@ -5,10 +5,10 @@
  * of a child of n1's process points to it. So the owner is n1. Systems without /proc get the same from `lsof`.
  */
 import { shareRuns } from '../../lib/serial-queue.ts';
-import { hasProc, listOpenFiles, readProcFile } from '../os/proc.ts';
-import { listChildren, withProcesses } from '../os/process-view.ts';
-import { readTool } from '../os/system-tools.ts';
-import { readTcpRows, type PortPair } from '../os/tcp-table.ts';
+import { hasProc, listOpenFiles, readProcFile } from './proc.ts';
+import { listChildren, withProcesses } from './process-view.ts';
+import { readTool } from './system-tools.ts';
+import { readTcpRows, type PortPair } from './tcp-table.ts';
 
 /** The processes of each owner, such as a node. Their descendants belong to it too. */
 export type ProcessRoots = ReadonlyMap<string, readonly number[]>;
