@@ -17,6 +17,7 @@ import { count } from '../../../lib/text.ts';
 import { hideInJson, hidePasswords } from '../../../lib/url-password.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
+import { createProgramHider } from '../../programs/program-secrets.ts';
 import { nameSecondCluster } from '../../programs/stores.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
 import { namesNodes } from '../clusters/env-option.ts';
@@ -57,6 +58,7 @@ export async function hostProgram(
   // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
   const cluster = context.typedCluster ?? nameNewCluster(command);
   guardDatabase(context, cluster, options, program.argv);
+  const hideSecrets = createProgramHider(context, program.command, options);
   return {
     ...context,
     ...program,
@@ -65,7 +67,7 @@ export async function hostProgram(
     givesNodeAddresses: options.env.some(namesNodes),
     isChecked: (name) => isChecked(options, name),
     start: (name, prepare, stop) =>
-      startForProgram({ ...context, cluster: name }, command, options, prepare, stop),
+      startForProgram({ ...context, cluster: name }, command, options, hideSecrets, prepare, stop),
   };
 }
 
@@ -161,6 +163,7 @@ async function startForProgram(
   context: Context,
   command: ProgramCommand,
   options: ProgramValues,
+  hideSecrets: (text: string) => string,
   prepare?: PrepareData,
   stop = context.signal,
 ): Promise<ProgramCluster> {
@@ -201,7 +204,8 @@ async function startForProgram(
     buildEnv,
     findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),
     hidePasswords: hide,
-    writePage: (file, head) => writePage(context, command, names, file, head, hide),
+    writePage: (file, head) =>
+      writePage(context, command, names, file, head, (text) => hideSecrets(hide(text))),
     release: async () =>
       (isReleased = (await awaitAll(started.map((store) => store.release()))).some(Boolean)),
     async end() {
