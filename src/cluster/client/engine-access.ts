@@ -30,7 +30,6 @@ export interface EngineAccess {
   readonly checkpoint?: (cluster: ClusterConnection, view: NodeView) => Promise<Checkpoint | string>;
   /** For nodes that a screen must not poll with reads: the values that replab has observed there. Null: it does not answer. */
   readonly readKnown?: (cluster: ClusterConnection, view: NodeView) => Promise<KnownValues | null>;
-  readonly needsPassword: boolean;
   /** The round trips until a new connection has its first response, with those of a login. */
   readonly roundTrips: number;
   /** The epoch in which a node leads. Null: it does not lead, or is silent. An error: it has refused to answer. */

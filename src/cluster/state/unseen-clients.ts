@@ -26,7 +26,7 @@ export function endClientFact(dir: string, fact: ClientFact): void {
   rmSync(locateFact(dir, fact), { force: true });
 }
 
-/** Why servers that ask for a password may have taken writes that no history has; null if they cannot have. */
+/** Why the servers may have taken writes that no history has; null if they cannot have. */
 export function explainUnseenClients(dir: string): string | null {
   const ended = (Object.keys(reasonsIfEnded) as ClientFact[]).find(
     (fact) => !existsSync(locateFact(dir, fact)),

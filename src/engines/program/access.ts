@@ -28,7 +28,6 @@ export const programAccess: EngineAccess = {
     return Promise.reject(new ReplabError('unsupported', { cluster, detail, advice }));
   },
   readKnown,
-  needsPassword: false,
   roundTrips: 1,
   askLedEpoch: () => Promise.resolve(null),
   async readKeys(login, _snapshot, view, prefix) {

@@ -13,7 +13,6 @@ export const replabAccess: EngineAccess = {
   connect: ({ password }, { address, asApp }) => openReplabConnection(address, password, asApp),
   readLog: async (...asked) => (await import('./read-log.ts')).readNodeLog(...asked),
   checkpoint: (cluster, view) => tryReading(view, cluster, (reader) => reader.checkpoint()),
-  needsPassword: false,
   roundTrips: 1,
   /** The epoch in which the node leads this shard; null if it does not lead, or does not reply. */
   async askLedEpoch({ password }, { address }, shard, withinMs) {

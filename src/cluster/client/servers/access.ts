@@ -17,7 +17,6 @@ export function createServerAccess(engine: ServerEngine): EngineAccess {
   return {
     connect: (cluster, target) => new DriverConnection(engine, cluster, target),
     readLog: async (...args) => (await import('./server-log.ts')).openServerLog(...args),
-    needsPassword: true,
     roundTrips: 3,
     askLedEpoch: (cluster, target, _shard, withinMs) => askLedEpoch(engine, cluster, target, withinMs),
     readKeys(cluster, snapshot, view, prefix) {

@@ -85,11 +85,8 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   return { count, perhaps, complete, writes, unlisted: [], unknown, onlyRecorded: true };
 }
 
-function explainUnseenWrites({ attached, kind, dir }: ClusterConnection): string | null {
-  if (attached !== undefined) return 'an attached cluster has other clients';
-  return kind.access.needsPassword
-    ? explainUnseenClients(dir)
-    : `other clients of ${kind.engine.title} need no password`;
+function explainUnseenWrites({ attached, dir }: ClusterConnection): string | null {
+  return attached === undefined ? explainUnseenClients(dir) : 'an attached cluster has other clients';
 }
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
