@@ -21,9 +21,9 @@ createServer((_request, response) => {
   socket.on('data', (bytes) => {
     replies += bytes;
     if (replies === '+OK\r\n') return;
-    if (replies.startsWith('+OK\r\n:')) response.statusCode = 200;
+    if (/^:/m.test(replies)) response.statusCode = 200;
     socket.destroy();
   });
   socket.on('close', () => response.end());
-  socket.write(`AUTH ${password}\r\nINCR n\r\n`);
+  socket.write(`${password && `AUTH ${password}\r\n`}*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n`);
 }).listen(Number(PORT), '127.0.0.1');
