@@ -1,5 +1,5 @@
 import { commandLimits } from '../../../lib/input-limits.ts';
-import { splitWords, trimContinuation, type Word } from '../../../lib/shell-words.ts';
+import { splitWords, trimContinuation, type Split, type Word } from '../../../lib/shell-words.ts';
 import type { CommandLine, MarkFlaw } from '../lab.ts';
 import type { MistakeList } from './mistake.ts';
 import { findMarkFlaw, readComments } from './step-marks.ts';
@@ -28,6 +28,7 @@ export function readCommandLines(
   const commands: CommandLine[] = [];
   const lines = text.split('\n').map(trimContinuation);
   let typed = '';
+  let quote: string | null = null;
   let began = first;
   let above: string[] = [];
   const checkMarks = (comments: readonly string[], from: number, hasCommand: boolean): void => {
@@ -48,10 +49,15 @@ export function readCommandLines(
       mistakes.add(began, `A command has at most ${commandLimits.lines} lines. Is a quote not closed?`);
       break;
     }
+    if (i + 1 < lines.length && staysInQuote(quote, one)) {
+      typed += `${one}\n`;
+      continue;
+    }
     // Between two words, the indent of a continued line would only be a gap in the middle of the command.
     const isBetweenWords = /[^\\] $/.test(typed) && splitWords(typed).type === 'words';
     const joined = typed + (isBetweenWords ? one.trimStart() : one);
     const split = splitWords(joined);
+    quote = findOpenQuote(split);
     // A backslash at the end of a comment continues nothing.
     const goesOn = split.type !== 'words' && /(?:^|[^\\])(?:\\\\)*\\$/.test(joined);
     if (goesOn && i + 1 < lines.length) {
@@ -62,15 +68,10 @@ export function readCommandLines(
       typed = `${joined}\n`;
       continue;
     }
-    const habit = shellHabits.find(([line]) => line.test(joined));
-    if (habit !== undefined) {
-      mistakes.add(began, `A lab is not a shell script. ${habit[1]}`);
-    } else if (split.type === 'open') {
-      mistakes.add(began, `A ${openText(split.waitsFor)} is not closed in this block.`);
-    } else if (split.type === 'operator') {
-      const why = `${split.operator} means nothing here: quote it. A line is one command.`;
-      mistakes.add(began, withPasted(why, joined));
-    } else {
+    const why = explainBadLine(joined, split);
+    if (why !== null) {
+      mistakes.add(began, why);
+    } else if (split.type === 'words') {
       const comments = [...above, commentText(joined.slice(split.words.at(-1)?.to))];
       const command = commandOf(mistakes, began, joined, split.words, readComments(comments, isGoal));
       checkMarks(comments, began - above.length, command !== null);
@@ -79,9 +80,20 @@ export function readCommandLines(
     if (mistakes.isFull) break;
     above = [];
     typed = '';
+    quote = null;
   }
   checkMarks(above, first + lines.length - above.length, false);
   return commands;
+}
+
+/** Null if the line has the syntax of a command. */
+function explainBadLine(line: string, split: Split): string | null {
+  const habit = shellHabits.find(([pattern]) => pattern.test(line));
+  if (habit !== undefined) return `A lab is not a shell script. ${habit[1]}`;
+  if (split.type === 'open') return `A ${openText(split.waitsFor)} is not closed in this block.`;
+  if (split.type === 'operator')
+    return withPasted(`${split.operator} means nothing here: quote it. A line is one command.`, line);
+  return null;
 }
 
 /** Null if the line has no command, or a mistake. */
@@ -115,6 +127,15 @@ function commandOf(
   if (split.length > 0)
     mistakes.add(line, `\`${negated ? '!' : split.at(-1)!.text}\` is followed by a command.`);
   return null;
+}
+
+/** Reads a line inside a quote alone, because to split the whole command again for each line would take quadratic time. */
+function staysInQuote(quote: string | null, line: string): boolean {
+  return quote !== null && !line.endsWith('\\') && findOpenQuote(splitWords(quote + line)) === quote;
+}
+
+function findOpenQuote(split: Split): string | null {
+  return split.type === 'open' && split.waitsFor !== '\\' ? split.waitsFor : null;
 }
 
 function commentText(text: string): string {
