@@ -34,6 +34,12 @@ export function explainPastedSplit(
   );
   const meant = split.type === 'words' ? split.words.map(({ text }) => text) : null;
   if (meant === null || !isValid(meant)) return null;
+
+  // The shell has removed any plain quotes inside the pasted ones, so a guess would turn `a = "1"` into `a = 1`.
+  const mayLackQuotes = meant.some(
+    (word) => !words.includes(word) && /^(?=.* )[^'"]*[=([{][^'"]*$/s.test(word),
+  );
+  if (mayLackQuotes) return `${describePasted(first)} Type plain quotes in their place.`;
   return `${describePasted(first)}${didYouMean(meant.map((word) => quoteWord(cutAddress(word))).join(' '))}`;
 }
 

@@ -142,6 +142,10 @@ test.each([
   await expect(canonical(line)).rejects.toThrow(`Did you mean ${meant}?`);
 });
 
+test('there is no guess at an expression from which the shell may have removed quotes', async () => {
+  await expect(canonical('expect ‘last.value = 1’')).rejects.toThrow(/Type plain quotes in their place\.$/);
+});
+
 test.each(['--keys 1k', '--ops 1M', '--rate 1k'])(
   'the error of %s quotes the count as typed',
   async (option) => {

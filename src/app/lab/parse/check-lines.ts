@@ -1,4 +1,7 @@
 import { faultKinds } from '../../../faults/faults.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
+import { describePasted, retypePasted } from '../../../lib/pasted.ts';
+import { splitWords } from '../../../lib/shell-words.ts';
 import { commandNames } from '../../commands/commands.ts';
 import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
@@ -45,6 +48,7 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
   for (const command of [...ofBlocks, ...ofTasks]) {
     if (mistakes.isFull) return;
     const detail =
+      (await findPastedQuotes(command, lineFault)) ??
       (await findLineMistake(command.words, lineFault)) ??
       (ofBlocks.has(command) ? (findFaultInOtherCluster(lab, command) ?? findBadExpectation(command)) : null);
     if (detail !== null) mistakes.add(command.line, detail + adviseOnOutput(lab, command));
@@ -56,6 +60,19 @@ function adviseOnOutput({ source }: Lab, { line, words }: CommandLine): string {
   const lineAbove = source.split('\n')[line - 2] ?? '';
   const isOutput = lineAbove.trim() === '```' && !commandNames.some((name) => name === words[0]);
   return isOutput ? ' If this block only shows output, begin it with ` ```text `.' : '';
+}
+
+/** Advises on a line such as `expect ‘last.value = "1"’`. The parser cannot, because it gets the words without their plain quotes. */
+async function findPastedQuotes({ text, words }: CommandLine, lineFault: LineFault): Promise<string | null> {
+  const pasted = /[‘“]/.test(text) && /['"]/.test(text) ? describePasted(text) : null;
+  if (pasted === null) return null;
+  // Without blanks in it, an expression is one word even so, and the parser accepts the line.
+  if (!/^expect +[‘“]/.test(text) && (await lineFault(words)) === null) return null;
+
+  const retyped = retypePasted(text);
+  const split = splitWords(retyped.replace(/^! /, ''));
+  const isValid = split.type === 'words' && (await lineFault(split.words.map((word) => word.text))) === null;
+  return isValid ? pasted + didYouMean(retyped) : null;
 }
 
 async function findLineMistake(words: readonly string[], lineFault: LineFault): Promise<string | null> {
