@@ -236,7 +236,10 @@ export function snapshotShape(
   const ofReplicas = modes.flatMap(({ fields }) =>
     fields.replica.map((field) => [field.name, field.shape] as const),
   );
-  const replicaFields = { ...replica, ...Object.fromEntries(ofReplicas) };
+  // A node that runs the user's program may report any role.
+  const hasFixedRoles = replicationModes.some(({ name }) => name === mode);
+  const role = hasFixedRoles ? scalar('string', ['leader', 'follower', 'replica']) : text;
+  const replicaFields = { ...replica, role, ...Object.fromEntries(ofReplicas) };
   const ofCluster = Object.fromEntries(modes.flatMap(({ fields }) => Object.entries(fields.cluster)));
   const taken = [
     ...ofReplicas

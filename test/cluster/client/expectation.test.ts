@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { snapshotShape } from '../../../src/model/snapshot-shape.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { ExpressionError } from '../../../src/cluster/client/expectation/ast.ts';
+import { ExpressionError, parse } from '../../../src/cluster/client/expectation/ast.ts';
+import { findUnknownName } from '../../../src/cluster/client/expectation/check-names.ts';
 import { compileExpectation } from '../../../src/cluster/client/expectation/expectation.ts';
 import { misfitsOf } from '../../support/misfits.ts';
 import { at, node, sample, silent } from './sample.ts';
@@ -32,6 +33,8 @@ describe('an expression that can never be judged is refused', () => {
     ['$count(nodes[state = "runing"]) = 0', /"runing" is not one of the possible values: starting, running/],
     ['nodes[state in ["killed", "dead"]].id = "n1"', /"dead" is not one of/],
     ['nodes[id="n1"].keys = "3"', /number with a string/],
+    ['$count(nodes[role = "Leader"]) = 0', /"Leader" is not one of/],
+    ['"divergence.state" != "equal"', /leave out the quotes/],
     ['nodes[0] = 1', /one side is an object/],
     ['**.keys > 1', /"\*\*" cannot be checked/],
     ['nodes.*.entries > 1', /"\*" cannot be checked/],
@@ -52,6 +55,28 @@ describe('an expression that can never be judged is refused', () => {
     expect(() => compile(text)).toThrow(ExpressionError);
     expect(() => compile(text)).toThrow(message);
   });
+});
+
+test.for([
+  ['$count(nodes[id="n11" and role="leader"]) = 0', 'n11'],
+  ['$count(leaders[id="node1"]) = 0', 'node1'],
+  ['last.node != "N1"', 'N1'],
+  ['nodes[0].id in ["n1", "leader"]', 'leader'],
+  ['$not("n9" in nodes.suspects)', 'n9'],
+  ['$exists(health.shards.compared.n9)', 'n9'],
+  ['$count($filter(nodes, function($n) { $n.id = "n11" })) = 0', 'n11'],
+  ['$count(faults[id="f2"]) = 0', 'f2'],
+  ['$count(nodes[region="eur"]) = 0', 'eur'],
+  ['nodes[id="n2" and region="eu"].role = "leader" and faults.id = "f1"', undefined],
+  ['last.value != "n7" and $count(last.rows[node="n8"]) = 0 and n9.found', undefined],
+] as const)('in %s, the unknown name is %s', ([text, name]) => {
+  const known = { node: ['n1', 'n2'], fault: ['f1'], region: ['eu'] };
+  expect(findUnknownName(parse(text), known)?.name).toBe(name);
+});
+
+test('a sum over a node that is down names the node', async () => {
+  const { truth: value, unknown } = await compile('$sum(nodes.keys) = 0').judge(n3Dead);
+  expect([value, unknown]).toEqual([null, expect.stringContaining('n3 is killed')]);
 });
 
 describe('judged', () => {

@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { ExpressionError } from '../../../cluster/client/expectation/ast.ts';
+import { ExpressionError, parse } from '../../../cluster/client/expectation/ast.ts';
+import { findUnknownName } from '../../../cluster/client/expectation/check-names.ts';
 import {
   compileExpectation,
   type Beside,
@@ -8,7 +9,9 @@ import {
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
 import { isGivenUp } from '../../../cluster/client/slowed-nodes.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
+import { regionNames } from '../../../model/regions.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
 import { describeSilence, type Snapshot } from '../../../model/snapshot.ts';
@@ -70,8 +73,47 @@ export function compile(
   mode: string | null,
   fields?: ModeFields,
 ): Expectation {
+  return refuseInvalid(() => compileExpectation(expression, beside, mode, fields));
+}
+
+/** Throws `no-such-node`, `no-such-fault` or `no-such-region` if the expression names one that the cluster never had. */
+export function requireKnownNames(expression: string, beside: Beside, cluster: ClusterConnection): void {
+  const read = readRecord(cluster.dir);
+  if (read.type !== 'record') return;
+  const { nodes, removed = [], nextFault } = read.record;
+  const ids = nodes.map(({ id }) => id);
+  const faults = Array.from({ length: nextFault - 1 }, (_, i) => `f${i + 1}`);
+  const regions = regionNames(cluster.spec.regions);
+
+  // A result may have other names: the error of `kill n9` has n9, and `--from` may read that of another cluster.
+  const ofResults = JSON.stringify(beside).match(/(?<=[:,[{]")[nf]\d+(?=")/g) ?? [];
+  const known = {
+    node: [...ids, ...removed, ...ofResults],
+    fault: [...faults, ...ofResults],
+    region: regions,
+  };
+  const unknown = refuseInvalid(() => findUnknownName(parse(expression), known));
+  if (unknown === null) return;
+
+  const { kind, name } = unknown;
+  if (kind === 'node')
+    throw new ReplabError('no-such-node', { cluster: cluster.name, node: name, nodes: ids.join(', ') });
+  if (kind === 'fault')
+    throw new ReplabError('no-such-fault', {
+      cluster: cluster.name,
+      id: name,
+      ids: read.record.faults.map(({ id }) => id).join(', '),
+    });
+  throw new ReplabError('no-such-region', {
+    cluster: cluster.name,
+    region: name,
+    regions: regions.join(', '),
+  });
+}
+
+function refuseInvalid<T>(check: () => T): T {
   try {
-    return compileExpectation(expression, beside, mode, fields);
+    return check();
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     throw usageError('expect', `The expression is not valid: ${error.message}.`);

@@ -131,6 +131,7 @@ function fieldOf(shape: ValueShape, name: string): ValueShape {
 function inferBinary(node: Node, scope: Scope): ValueShape {
   const left = infer(node.lhs as Node, scope);
   if (left.kind === 'scalar' && left.type === 'string') checkQuoted(node.rhs!, scope);
+  if (node.rhs!.type === 'string') checkUnquoted(node.lhs as Node, scope);
   const right = infer(node.rhs!, scope);
   const operator = String(node.value);
   checkComparison(operator, left, node.lhs as Node, right, node.rhs!);
@@ -144,6 +145,13 @@ function checkQuoted({ steps = [] }: Node, { context }: Scope): void {
   const word = String(steps[0]!.value);
   if (!Object.hasOwn(context.fields, word))
     throw new ExpressionError(`there is no field ${word} here; if it is a string, write "${word}"`);
+}
+
+/** Throws for the left side of `"last.value" != "1"`, which compares two constants. */
+function checkUnquoted({ type, value }: Node, { context }: Scope): void {
+  const field = type === 'string' ? /^(\w+)[.[]\w/.exec(String(value))?.[1] : undefined;
+  if (field !== undefined && context.kind === 'object' && Object.hasOwn(context.fields, field))
+    throw new ExpressionError(`"${String(value)}" is a string; if it is a field, leave out the quotes`);
 }
 
 function inferUnary(node: Node, scope: Scope): ValueShape {

@@ -36,7 +36,7 @@ function isWhole({ type, value }: Node, isInput: boolean): boolean {
 }
 
 /** The children of a node in the syntax tree. */
-function partsOf(node: Node): readonly Node[] {
+export function partsOf(node: Node): readonly Node[] {
   return Object.values(node)
     .flat(2)
     .filter((part): part is Node => typeof part === 'object' && part !== null && 'type' in part);

@@ -8,6 +8,7 @@
  *
  * This file walks down to the comparisons, and lets JSONata evaluate each of them and its operands.
  */
+import { describeSilence, type Snapshot } from '../../../model/snapshot.ts';
 import type { Node } from './ast.ts';
 import { evaluate } from './evaluate.ts';
 
@@ -126,7 +127,7 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
     if (isLiteral(side.node)) continue;
     const text = source.slice(side.from, side.to).trim();
     const evaluated = await evaluate(withAssignments(side), input);
-    if (!evaluated.ok) return { truth: null, operands, unknown: `${text}: ${evaluated.reason}` };
+    if (!evaluated.ok) return { truth: null, operands, unknown: explainError(text, evaluated.reason, input) };
     operands.push({ text, value: evaluated.value ?? null });
 
     // JSONata gives nothing for an empty list, which is a known right side of `in`.
@@ -177,10 +178,23 @@ async function isValueOfMissingKey(part: Part, input: unknown): Promise<boolean>
 async function judgeLeaf(part: Part, source: string, input: unknown): Promise<ExpectationVerdict> {
   const text = source.slice(part.from, part.to).trim();
   const evaluated = await evaluate(withAssignments(part), input);
-  if (!evaluated.ok) return { truth: null, operands: [], unknown: `${text}: ${evaluated.reason}` };
+  if (!evaluated.ok)
+    return { truth: null, operands: [], unknown: explainError(text, evaluated.reason, input) };
   const operands = [{ text, value: evaluated.value ?? null }];
   if (typeof evaluated.value === 'boolean') return { truth: evaluated.value, operands, unknown: null };
   return { truth: null, operands, unknown: `${text} is not known` };
+}
+
+/** JSONata refuses `$sum(nodes.keys)` if a node is down, but says only that it needs numbers. This names the node. */
+function explainError(text: string, reason: string, input: unknown): string {
+  const { nodes = [] } = input as Partial<Snapshot>;
+  const unanswered = /\bnodes\b/.test(text) ? nodes.filter(({ role }) => role === null) : [];
+  if (unanswered.length === 0 || !/number|does not match function signature/.test(reason))
+    return `${text}: ${reason}`;
+  const clauses = unanswered.map(
+    (node) => `${node.id} ${node.state === 'running' ? describeSilence(node) : `is ${node.state}`}`,
+  );
+  return `${text} is not known, because ${clauses.join(', and ')}; to leave such nodes out, write nodes[role != null]`;
 }
 
 function withAssignments({ node, assignments }: Part): Node {
