@@ -14,7 +14,7 @@ import { digestLab, isDigestOf } from '../../src/app/lab/exercises/handout.ts';
 import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
 import { readLab } from '../../src/app/lab/parse/read-lab.ts';
 import { skeleton } from '../../src/app/lab/skeleton.ts';
-import { noteSkippedParts, noteSkippedFiles, warnOfUnreadAnswers } from '../../src/app/lab/output/skipped.ts';
+import { noteSkippedFiles, warnOfUnreadAnswers } from '../../src/app/lab/output/skipped.ts';
 import { loadSinkRule } from '../../src/modes/single-leader/sink/rule.ts';
 import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
 import { exitCodeOf, toReplabError, type ReplabError } from '../../src/cluster/control/errors/errors.ts';
@@ -215,14 +215,11 @@ describe('past a limit', () => {
 });
 
 describe('input that is left out is named', () => {
-  test('a lab with another extension, and commands in a quotation', () => {
-    const dir = dirname(save('one.md', `${skeleton}\n> \`\`\`replab\n> heal\n> \`\`\`\n`));
+  test('a lab with another extension', () => {
+    const dir = dirname(save('one.md', skeleton));
     save('two.md.txt', skeleton, dir);
     save('notes.txt', 'no lab', dir);
     expect(noteSkippedFiles(dir, ['one'])).toEqual([expect.stringContaining('two.md.txt is left out')]);
-    expect(noteSkippedParts(openLab(dir, 'one'))).toEqual([
-      expect.stringContaining(`one.md:${skeleton.split('\n').length + 1}:`),
-    ]);
   });
 
   test('unknown and repeated fields within an answer', () => {

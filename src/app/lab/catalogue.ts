@@ -1,5 +1,5 @@
 import { existsSync, lstatSync, statSync } from 'node:fs';
-import { basename, dirname, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { explainUnreadable, readUserFile } from '../../cluster/user-files/read.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import {
@@ -118,7 +118,10 @@ export function listLabEngines(lab: Lab): readonly string[] {
 }
 
 function listVersions(lab: Lab): readonly Lab[] {
-  const path = findLabFile(resolve(dirname(lab.file), versionsFolder), lab.name);
+  const path = findLabFile(
+    resolve(dirname(lab.file), versionsFolder),
+    basename(lab.file).replace(/\.md$/i, ''),
+  );
   return existsSync(path) ? [readFrom(path, lab.name), lab] : [lab];
 }
 
@@ -139,7 +142,7 @@ export interface Opened {
  * that show none come last. The labs that come with replab have the order of the course.
  */
 export function openAll(dir: string, names = labNames(dir)): Opened {
-  const { labs, faulty } = openEach(names, (name) => readFrom(findLabFile(dir, name), name));
+  const { labs, faulty } = openEach(names, (name) => readFrom(findLabFile(dir, name), name, dirname(name)));
   const inOrder = labs.toSorted(
     (a, b) =>
       (findLabNumber(a) ?? 0) - (findLabNumber(b) ?? 0) ||
@@ -201,9 +204,11 @@ export function compareRefs(a: string, b: string): number {
   return at >= y.length ? 1 : x[at]! - y[at]!;
 }
 
-function readFrom(path: string, asked: string): Lab {
+/** `subfolder` becomes a part of the lab's name, so that a report can tell `a/crash.replab` from `b/crash.replab`. */
+function readFrom(path: string, asked: string, subfolder = '.'): Lab {
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined) throw noSuchFileError(asked, path);
-  return readLab(nameLab(path), fileText(path), readText(path));
+  const name = subfolder === '.' ? nameLab(path) : join(subfolder, nameLab(path));
+  return readLab(name, fileText(path), readText(path));
 }
 
 function noSuchFileError(asked: string, path = resolve(asked)): ReplabError {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { labNames, ownLabs, suiteNames } from '../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../src/lib/style.ts';
@@ -82,6 +82,28 @@ describe('the catalogue', () => {
     expect(() => openAsked(null, [folder([])])).toThrow('No file in it ends in .md or .replab');
   });
 
+  test('a folder has its scripts at every depth, but no hidden ones, packages or variants', () => {
+    const dir = tempDir();
+    const running = ['a.md', 'engines/own.replab', 'x/a.md', 'x/y/z.replab'];
+    const others = ['._a.md', '.git/b.md', 'x/.#c.replab', 'x/node_modules/d/e.md', 'engines/a.md'];
+    for (const file of [...running, ...others]) {
+      mkdirSync(dirname(join(dir, file)), { recursive: true });
+      writeFileSync(join(dir, file), 'up');
+    }
+    symlinkSync(dir, join(dir, 'x/loop'));
+    const { labs } = openAsked(null, [dir]);
+    expect(labs.map(({ name }) => name)).toEqual(['a', 'engines/own.replab', 'x/a', 'x/y/z.replab']);
+    expect(findLabOn(labs[0], 'redis').file).toBe(join(dir, 'engines/a.md'));
+  });
+
+  test('the advice for typographic quotes keeps the plain ones inside them', async () => {
+    const file = join(tempDir(), 'a.replab');
+    writeFileSync(file, 'up\nexpect ‘last.value = "1"’');
+    const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+    const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
+    expect(faulty[0].error.message).toContain(`Did you mean expect 'last.value = "1"'?`);
+  });
+
   test('each lab that a folder leaves out is named, and --dir takes no scripts', () => {
     const dir = folder(['a.md', 'a.md~', 'b.replab', 'c.relab']);
     writeFileSync(join(dir, 'readme.md'), 'These are the tests.');
@@ -89,8 +111,8 @@ describe('the catalogue', () => {
     writeFileSync(join(dir, 'deep/d.md'), 'Start it:\n\n```sh\nreplab up\n```');
     const listLeftOut = (names: readonly string[]) =>
       noteSkippedFiles(dir, names).map((note) => /([^/]+) is left out/.exec(note)[1]);
-    expect(listLeftOut(suiteNames(dir))).toEqual(['c.relab', 'deep']);
-    expect(listLeftOut(labNames(dir))).toEqual(['b.replab', 'c.relab', 'deep']);
+    expect(listLeftOut(suiteNames(dir))).toEqual(['c.relab']);
+    expect(listLeftOut(labNames(dir))).toEqual(['b.replab', 'c.relab', 'd.md']);
     expect(labNames(dir)).toEqual(['a']);
   });
 

@@ -6,7 +6,7 @@ import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
 import { summarizeClusters } from '../../../cluster/state/attach.ts';
 import { labRoots } from '../../../cluster/state/lab-cluster.ts';
 import { shardsOf } from '../../../replication/shard.ts';
-import { isScriptName, labNames, labsHere, ownLabs, suiteNames } from './lab-names.ts';
+import { isScriptName, labNames, labsHere, ownLabs, labAndScriptNames } from './lab-names.ts';
 import { selectorForms, selectorFormsIn, leaderSelector } from '../../../cluster/client/selectors.ts';
 import { findMode } from '../../../replication/modes.ts';
 
@@ -165,7 +165,7 @@ function nodeNames(known: Known): readonly Candidate[] {
 }
 
 export const labWords: Completes = wordFrom(() =>
-  [...labNames(ownLabs()), ...labsHere(), ...suiteNames('.').filter(isScriptName)].map((word) => ({
+  [...labNames(ownLabs()), ...labsHere(), ...labAndScriptNames('.').filter(isScriptName)].map((word) => ({
     word,
     means: 'a lab',
   })),

@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { matchExtension } from '../../../cluster/user-files/read.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 import { ownFile } from '../../../cluster/os/own-files.ts';
 
 /** The folder of the labs that come with replab. */
@@ -29,22 +30,51 @@ export function labNames(dir: string): readonly string[] {
   // `notes.md` lists the topics of a course, unless a lab has this name.
   const isCompanion = (name: string): boolean =>
     name === 'README' || (/^(notes|[Rr]eadme)$/.test(name) && !isLab(findLabFile(dir, name)));
-  try {
-    const names = readdirSync(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
-    return [...new Set(names)].filter((name) => !isCompanion(name)).toSorted();
-  } catch (error) {
-    throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
-  }
+  const names = listFiles(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
+  return [...new Set(names)].filter((name) => !isCompanion(name)).toSorted();
+}
+
+/** The Markdown labs and the scripts of one folder, without its subfolders. Throws `no-labs`. */
+export function labAndScriptNames(dir: string): readonly string[] {
+  return [...labNames(dir), ...listFiles(dir).filter(isScriptName)].toSorted();
 }
 
 /**
- * What `lab run FOLDER` runs: the Markdown labs, and scripts such as `quorum.replab`. `--dir` takes no scripts: it names a
- * course, whose folder may also hold scripts that are no labs. Throws `no-labs`.
+ * What `lab run FOLDER` runs: the Markdown labs, and scripts such as `quorum.replab`, at every depth: `failover/sync.replab`.
+ * `--dir` takes no scripts: it names a course, whose folder may also hold scripts that are no labs. Throws `no-labs`.
  */
 export function suiteNames(dir: string): readonly string[] {
-  const markdown = labNames(dir);
-  const scripts = readdirSync(dir).filter((file) => isScriptName(file) && !file.startsWith('.'));
-  return [...markdown, ...scripts].toSorted();
+  const names = new Set<string>();
+  for (const folder of listFolders(dir)) {
+    for (const name of labAndScriptNames(join(dir, folder))) {
+      // `engines/a.md` is a variant of `a.md`, and runs in its place.
+      const isVariant = basename(folder) === versionsFolder && names.has(join(dirname(folder), name));
+      if (!isVariant) names.add(join(folder, name));
+    }
+  }
+  return [...names].toSorted();
+}
+
+/** `.` and the folders below it, parents first, except hidden ones and `node_modules`. Follows links. Throws `no-labs`. */
+export function listFolders(dir: string): readonly string[] {
+  const byRealPath = new Map([[realpathSync(dir), '.']]);
+  for (const folder of byRealPath.values()) {
+    for (const file of listFiles(join(dir, folder))) {
+      const path = join(dir, folder, file);
+      if (file !== 'node_modules' && tryOr(() => statSync(path).isDirectory(), false))
+        byRealPath.getOrInsert(realpathSync(path), join(folder, file));
+    }
+  }
+  return [...byRealPath.values()];
+}
+
+/** The entries of a folder that are not hidden. Throws `no-labs`. */
+function listFiles(dir: string): readonly string[] {
+  try {
+    return readdirSync(dir).filter((file) => !file.startsWith('.'));
+  } catch (error) {
+    throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
+  }
 }
 
 /** The path of a lab in a folder, in whichever case its extension is. The file may not exist. */

@@ -1,11 +1,12 @@
 /** Notes about input that looks like a lab, a part of one or an answer, and that replab leaves out. */
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { within } from '../../../cluster/os/poll.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import {
   findLabFile,
   isScriptName,
+  listFolders,
   mayBeLab,
   suiteNames,
   versionsFolder,
@@ -15,22 +16,23 @@ import { blocksOf, type Lab } from '../lab.ts';
 import { commandInTextAdvice, findCommandsInText } from '../parse/commands-in-text.ts';
 
 /**
- * Notes the labs of a folder that are not among `names`: `failover.sh`, `quorum.md.txt`, which is how Notepad saves
- * `quorum.md`, and subfolders with labs.
+ * Notes the labs in and below a folder that are not among `names`: `failover.sh`, and `quorum.md.txt`, which is how Notepad
+ * saves `quorum.md`.
  */
 export function noteSkippedFiles(dir: string, names: readonly string[]): readonly string[] {
   const read = new Set(names.map((name) => findLabFile(dir, name)));
+  const folders = listFolders(dir).filter((folder) => basename(folder) !== versionsFolder);
+  const paths = folders.flatMap((folder) =>
+    readdirSync(join(dir, folder)).map((file) => join(dir, folder, file)),
+  );
   const notes: string[] = [];
-  for (const file of readdirSync(dir)) {
-    const path = join(dir, file);
-    if (read.has(path) || file === versionsFolder || backupOrReadme.test(file)) continue;
-    if (hasLabs(path)) notes.push(`The subfolder ${path} is left out. To run it, name it too.`);
-    else if (mayBeLab(path) && isScriptName(file))
-      notes.push(
-        `${path} is left out: --dir takes only .md files. \`replab lab run FOLDER\` runs scripts too.`,
-      );
-    else if (mayBeLab(path))
-      notes.push(`${path} is left out: each lab needs a name of its own that ends in .md or .replab.`);
+  for (const path of paths) {
+    if (read.has(path) || backupOrReadme.test(basename(path)) || !mayBeLab(path)) continue;
+    const isOfSuite = isScriptName(path) || (/\.md$/i.test(path) && dirname(path) !== join(dir, '.'));
+    const why = isOfSuite
+      ? '--dir takes only the .md files of the folder itself. `replab lab run FOLDER` runs scripts and subfolders too.'
+      : 'each lab needs a name of its own that ends in .md or .replab.';
+    notes.push(`${path} is left out: ${why}`);
   }
   return notes;
 }
@@ -48,27 +50,9 @@ export function noteHiddenFolder(word: string): readonly string[] {
 
 export function noteSkippedParts(lab: Lab): readonly string[] {
   const marks = lab.markFlaws.map(({ line, why }) => `${lab.file}:${line}: ${why}`);
-  // A script with such a command is refused. A lab of only questions runs no check that could be missed, and may ask about a command.
-  const inText = blocksOf(lab).length + lab.tasks.length === 0 ? findCommandsInText(lab.sections) : [];
-  const commands = inText.map((line) => `${lab.file}:${line}: ${commandInTextAdvice}`);
-  return [...marks, ...commands, ...noteSkippedBlocks(lab)];
-}
-
-function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {
-  return sections
-    .flatMap(({ parts }) => parts)
-    .flatMap((part) => {
-      // A block of another language may show how to write a lab.
-      if (part.kind !== 'text' || /^ *(`{3,}|~{3,})(?![`~]| *replab\b)/i.test(part.markdown)) return [];
-      const at = part.markdown
-        .split('\n')
-        .findIndex((line) => /^[\s>*+\d.-]*(`{3,}|~{3,}) *replab\b[^`]*$/i.test(line));
-      return at < 0
-        ? []
-        : [
-            `${file}:${part.line + at}: this block is only text. To run it, begin its line with \`\`\`replab, outside of lists and quotations.`,
-          ];
-    });
+  // A lab with commands is refused for such a line. One of only questions and tasks may ask about a command.
+  const inText = blocksOf(lab).length === 0 ? findCommandsInText(lab.sections) : [];
+  return [...marks, ...inText.map((line) => `${lab.file}:${line}: ${commandInTextAdvice}`)];
 }
 
 /** A program that answers line by line may keep its pipe open, so only lines that arrive within this time count. */

@@ -27,14 +27,12 @@ export function checkWhole(sections: readonly Section[], hasFront: boolean, mist
   if (first !== undefined && first.words[0] !== 'up' && !mistakes.hasAnyIn(bodyLine, first.line))
     mistakes.add(first.line, 'The first command of a lab is `up`: it runs on a cluster of its own.');
 
-  // A lab with `weak` and `fix` may show any command in its text, because `checkMarks` demands a check that runs.
-  const hasMarks = blocks.some(({ block }) => block.mark !== 'set-up');
-  if (first !== undefined && !hasMarks)
+  if (first !== undefined)
     for (const line of findCommandsInText(sections)) mistakes.add(line, commandInTextAdvice);
 
   if (!isAllRead) return;
   if (first === undefined) checkWithoutCommands(sections, hasFront, mistakes);
-  else if (hasMarks) checkMarks(blocks, mistakes);
+  else if (blocks.some(({ block }) => block.mark !== 'set-up')) checkMarks(blocks, mistakes);
 }
 
 /**

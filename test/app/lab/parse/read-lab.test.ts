@@ -182,8 +182,13 @@ describe('a file of commands is a lab:', () => {
     ['with a backslash in a comment', 'up # a \\\nheal', ['1 up', '2 heal']],
     [
       'beside text that only looks like commands',
-      '```sh\nup\n```\nkill is next.\n\nlag grows. **Why?**\n\n- kill n1\n\n```redis\nget x\n```\n```console\n$ replab lab run s\n```',
+      '```sh\nup\n```\nkill is next.\n\nlag grows. **Why?**\n\n- kill n1\n\n```sql\nSET x = 1;\n```\n```text\ndiff\n```\n```console\n$ replab lab run s\n```',
       ['2 up'],
+    ],
+    [
+      'beside sentences that begin with the name of a command, or cite one',
+      '```sh\nup\nwait leader\n```\nStart with three nodes\n\nstart the cluster\n\n- Check the value\n- Wait for n2\n- Expect a stale read\n\n`wait leader` ends before `diff` would. We expect "1".',
+      ['2 up', '3 wait leader'],
     ],
   ])('%s', ([, text, lines]) => {
     expect(linesOf(text)).toEqual(lines);
@@ -200,8 +205,34 @@ describe('a file of commands is a lab:', () => {
     ['a block of an unknown language', '\n```terminal\n$ replab diff\n```'],
     ['an indented block of a list', '1. Check:\n\n       replab diff'],
     ['a paragraph', '\n\ndiff\nheal'],
+    ['a block of any language', '\n```plaintext\nget x\n```'],
+    ['a call of npx', '\n```console\n$ npx replab diff\n```'],
+    ['a call by a path', '\n```powershell\nbin/replab -c a diff\n```'],
+    ['a transcript of the shell', '\n```console\nc1> diff\n```'],
+    ['the second line of a paragraph', "\nNow check it:\nexpect 'last.found'"],
+    ['a list, with a capital', '\n- Write\n- [ ] Wait caught-up'],
+    ['a list, as code', '\n\n1. `! put x 1`'],
+    ['a sentence', "\n\nThen run `replab expect 'last.found'` to see."],
+    ['a table', "| check |\n| - |\n| Expect '$count(leaders) = 1' |"],
+    ['a heading', "\n\n## expect 'last.found'"],
   ])('a command in %s would not run, so it is a mistake', ([, text]) => {
     expect(() => linesOf(`\`\`\`replab\nup\n\`\`\`\n${text}`)).toThrow(/s:6 .*only text/);
+  });
+
+  test('so it is in a lab with `weak` and `fix`', () => {
+    const blocks = '```replab weak\nup\n```\n```replab fix\nheal\n```\n```replab\ndiff\n```\n';
+    expect(() => linesOf(`${blocks}> \`\`\`replab\n> diff\n> \`\`\``)).toThrow(/s:11 .*only text/);
+  });
+
+  test('a quote of many lines keeps each of them, and may end where another begins', () => {
+    const commands = blocksOf(readLab('s', 's', `up\nput 'a\n# "b"\n\nc' "d\ne\\"\nf"\nheal`)).flatMap(
+      (block) => block.commands,
+    );
+    expect(commands.map(({ words }) => words)).toEqual([
+      ['up'],
+      ['put', 'a\n# "b"\n\nc', 'd\ne"\nf'],
+      ['heal'],
+    ]);
   });
 
   test('a title does not silently turn its blocks of sh into text', () => {
