@@ -39,7 +39,8 @@ describe('a script on standard input', () => {
 
   test('! for failures that are meant; exit leaves, with a code', async () => {
     const own = await reused('--nodes', '1');
-    expect(await run(own, ['! get x --read n9', 'exit 7', 'nonsense'])).toMatchObject({ exit: 7 });
+    expect(await run(own, ['! expect false', 'exit 7', 'nonsense'])).toMatchObject({ exit: 7 });
+    expect(await run(own, ['! get x --read n9', 'exit 7'])).toMatchObject({ exit: 4 });
     expect(await run(own, ['! status'])).toMatchObject({ exit: 1 });
     expect(await run(own, ['exit'])).toMatchObject({ exit: 0 });
     expect(await run(own, [])).toMatchObject({ exit: 0, stdout: '' });

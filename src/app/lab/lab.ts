@@ -84,7 +84,7 @@ export interface CommandLine {
   /** The line as typed, without a leading `replab` or a comment. Continued lines are joined. */
   readonly text: string;
   readonly words: readonly string[];
-  /** `! cmd`: the command has to fail, with any error. */
+  /** `! cmd`: the command has to be tried, and to fail. */
   readonly negated: boolean;
   /** The author's explanation: the `#` comment directly above the line, or at its end. */
   readonly comment: string | null;

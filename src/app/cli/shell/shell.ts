@@ -4,6 +4,7 @@ import type { ShellResult } from '../../commands/command.ts';
 import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';
+import { findObstacle } from '../../commands/shared/obstacle.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';
 import { type Output, printError } from '../output.ts';
@@ -101,8 +102,8 @@ async function runLine(text: string, options: ShellOptions): Promise<LineResult 
     if (asked.type === 'nothing') return { code: null, leaves: false };
     if (asked.type === 'exit') return { code: asked.code, leaves: true };
     if (asked.type === 'more') return 'more';
-    const code = await runWords(asked.words, options);
-    return { code: asked.negated ? negateExit(code) : code, leaves: false };
+    const code = await (asked.negated ? runNegated : runWords)(asked.words, options);
+    return { code, leaves: false };
   } catch (thrown) {
     return failLine(thrown, options.output);
   }
@@ -114,9 +115,15 @@ function failLine(thrown: unknown, output: Output): LineResult {
   return { code: exitCodeOf(error), leaves: false };
 }
 
-/** Negates an exit code, except that of an internal error or an interruption. */
-function negateExit(code: number): number {
-  if (code === exitCodes.internal || isInterruption(code)) return code;
+/** `! COMMAND` succeeds only if the command was tried and failed. Any other error keeps its exit code. */
+async function runNegated(words: readonly string[], options: ShellOptions): Promise<number> {
+  let document: object | null = null;
+  const onDocument = (result: object): void => void (document = result);
+  const code = await runWords(words, { ...options, host: { ...options.host, onDocument } });
+
+  const provesNothing =
+    code === exitCodes.internal || code === exitCodes.inconclusive || isInterruption(code);
+  if (provesNothing || findObstacle(code, document, true) !== null) return code;
   return code === exitCodes.ok ? exitCodes.violated : exitCodes.ok;
 }
 

@@ -1,11 +1,11 @@
 import { errorFromWire, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import type { Facts } from '../../../cluster/control/message.ts';
 import { tooDeep } from '../../../cluster/user-files/read.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
+import { isMachineError, type Ending } from '../shared/obstacle.ts';
 import { withCompletion, required, UsageError, verbatim } from '../params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
@@ -14,7 +14,7 @@ export const expectExitCommand = defineCommand({
   name: 'expect-exit',
   summary: 'run a replab command and assert its exit code',
   notes: [
-    'Exits with 0 if the code matches, and 1 otherwise. Use it for expected failures, such as a write that the cluster must reject. If any failure is fine, `! replab …` is shorter.',
+    'Exits with 0 if the code matches, and 1 otherwise. Use it for expected failures, such as a write that the cluster must reject. A failure of the machine, such as a full disk, matches no code: the command exits with that error.',
     'The command runs in this process and prints its output. It inherits global options such as `-c` and `--timeout`, unless it sets its own. `--` before the command is optional.',
   ],
   args: {
@@ -43,7 +43,7 @@ export const expectExitCommand = defineCommand({
       throw tooDeep('expect-exit', { what: 'A command', depth });
     const invoked = await context.invoke(command);
     context.signal.throwIfAborted();
-    rethrowOtherVersion(invoked);
+    rethrowMachineError(invoked);
     const held = codes.includes(invoked.exit);
     return {
       kind: 'document',
@@ -66,10 +66,10 @@ export const expectExitCommand = defineCommand({
   },
 });
 
-/** `runs-older` exits with 8, as a rejected write does. But the command was not tried, so it cannot meet an expectation. */
-function rethrowOtherVersion({ document }: Invoked): void {
-  const { error } = (document ?? {}) as { readonly error?: { readonly code: string; readonly facts: Facts } };
-  if (error?.code === 'runs-older') throw errorFromWire(error.code, error.facts);
+/** A full disk exits with 8, as a rejected write does. But the command was not tried, so it cannot meet an expectation. */
+function rethrowMachineError({ document }: Invoked): void {
+  const { error } = (document ?? {}) as Ending;
+  if (error !== undefined && isMachineError(error)) throw errorFromWire(error.code, error.facts);
 }
 
 function outputIn(style: Style, invoked: Invoked): Pick<Invoked, 'out' | 'err'> {

@@ -1,9 +1,9 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
+import { findObstacle, type Ending as CommandEnding } from '../../commands/shared/obstacle.ts';
 import type { LabPlayerSettings } from '../player/lab-player.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../run/lab-run.ts';
@@ -43,19 +43,6 @@ export interface JudgedTask extends JudgedAnswer {
 
 /** If this process stands still for so long, timeouts in the cluster may have fired without a fault. */
 const stallMs = 2000;
-
-/** Errors that no command of an answer can cause. */
-const machineErrors: readonly ErrorCode[] = [
-  'no-such-cluster',
-  'supervisor-gone',
-  'state-lost',
-  'unresponsive',
-  'limit-too-low',
-  'no-free-port',
-  'state-unwritable',
-  'state-corrupt',
-  'disk-full',
-];
 
 /**
  * Runs the set-up, the answer and the goal on a new cluster. The student's check, `lab grade` and `lab run` all use
@@ -209,9 +196,8 @@ export function isRefusedStep({ document }: LabStep): boolean {
 }
 
 /** The fields of a result that say how it ended. `document`: the result of the command inside `expect-exit`. */
-interface Ending {
+interface Ending extends CommandEnding {
   readonly exit?: number;
-  readonly error?: { readonly code: ErrorCode; readonly what: string };
   readonly operands?: readonly { readonly text: string; readonly value: unknown }[];
   readonly document?: Ending | null;
 }
@@ -221,7 +207,14 @@ export function isKnownMiss({ verdict, document }: LabStep): boolean {
   const ending: Ending | null = document;
   const inner = ending?.document ?? null;
   const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
-  return verdict === 'failed' && !isUndecided && !isMachineFailure(ending) && !isMachineFailure(inner);
+  // A goal may name a node that the answer has to add, or a history that it has to write.
+  const isAbsent = (inner ?? ending)?.exit === exitCodes.notFound && verdict === 'mistake';
+  return (
+    (verdict === 'failed' || isAbsent) &&
+    !isUndecided &&
+    !isMachineFailure(ending) &&
+    !isMachineFailure(inner)
+  );
 }
 
 function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
@@ -230,7 +223,8 @@ function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
   if (isMachineFailure(ending) || isMachineFailure(inner))
     return cannotTell(describeFailure(step, runDir), step);
   const wanted = step.comment ?? `\`${step.text}\` succeeds.`;
-  if (step.verdict === 'mistake') return cannotTell(`Line ${step.line} of the lab has a mistake.`, step);
+  if (step.verdict === 'mistake' && !isKnownMiss(step))
+    return cannotTell(`Line ${step.line} of the lab has a mistake.`, step);
   if (!isKnownMiss(step)) return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
   return {
     verdict: 'wrong',
@@ -259,8 +253,10 @@ function describeEnding(step: LabStep, runDir: RunDir): string {
 }
 
 export function isMachineFailure(document: Ending | null): boolean {
-  const exits: readonly unknown[] = [exitCodes.internal, exitCodes.leftovers, exitCodes.notInstalled];
-  return exits.includes(document?.exit) || machineErrors.some((code) => code === document?.error?.code);
+  const { exit = exitCodes.ok, error } = document ?? {};
+  // No command of an answer can take its cluster down.
+  const isGone = error?.code === 'no-such-cluster';
+  return isGone || exit === exitCodes.internal || findObstacle(exit, document, false) === 'machine';
 }
 
 function describeFailure(step: LabStep, runDir: RunDir): string {

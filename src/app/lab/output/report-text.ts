@@ -12,6 +12,7 @@ const words = {
   passed: 'ok',
   failed: 'FAILED',
   inconclusive: 'CANNOT TELL',
+  'not-run': 'COULD NOT RUN',
   mistake: 'MISTAKE',
   broken: 'BROKEN',
   interrupted: 'INTERRUPTED',
@@ -24,18 +25,16 @@ export function beginText(lab: LabHead, seed: number, nth: number, style: Style)
 }
 
 export function stepText(lab: LabHead, step: LabStep, style: Style): string {
-  const { line, verdict, text, comment, ms, said, kind, mark } = step;
+  const { line, verdict, text, comment, ms, said, kind, mark, failure } = step;
   const word = painted(verdict, words[verdict].padEnd(3), style);
-  const what =
-    kind === 'question' || kind === 'task'
-      ? `${firstLine(text)} ${style.dim('→')} ${firstLine(said)}`
-      : firstLine(text);
+  const result = kind === 'question' || kind === 'task' ? said : failure;
+  const what = firstLine(text) + (result === undefined ? '' : ` ${style.dim('→')} ${firstLine(result)}`);
   const tag = mark === 'weak' || mark === 'fix' ? mark.padEnd(5) : '     ';
   const head = `  ${word} ${style.dim(String(line).padStart(4))} ${style.dim(tag)} ${what}${ms < 10 ? '' : style.dim(`  ${formatDuration(ms)}`)}`;
   if (verdict === 'passed') return head;
   return [
     head,
-    ...(comment === null ? [] : [`           expected: ${comment}`]),
+    ...(comment === null || verdict === 'not-run' ? [] : [`           expected: ${comment}`]),
     ...saidWithBusy(step)
       .split('\n')
       .map((one) => `           ${one}`),
@@ -79,6 +78,7 @@ export function sumText(results: readonly LabResult[], style: Style): string {
 const sumWords = {
   failed: 'failed',
   inconclusive: 'could not be decided',
+  'not-run': 'could not run',
   mistake: 'with a mistake',
   broken: 'stopped by a fault in replab',
   interrupted: 'interrupted',

@@ -1,6 +1,11 @@
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import type { Invoked } from '../../commands/command.ts';
+import type { Ending } from '../../commands/shared/obstacle.ts';
+import type { CommandLine } from '../lab.ts';
+import { keptNames, listCheckedFields } from '../parse/saved-names.ts';
 import type { LabVerdict } from '../verdict.ts';
 
 /** How busy the machine was during one command. */
@@ -45,6 +50,14 @@ export const meterMachine: MachineMeter = () => {
   };
 };
 
+/** Errors that the request causes, however fast the machine is. */
+const requestError =
+  /^(sql-error|sql-not-allowed|not-an-integer|wrong-type|overflow|too-large|cross-shard|unsupported|init-failed|setting.*|bad-.*|cluster-exists)$/;
+
+/** With only these commands and options, a script uses the cluster as one database, and its results involve no race. */
+const sequentialCommands = ['up', 'put', 'get', 'del', 'incr', 'cas', 'sql', 'expect'];
+const sequentialOptions = ['--save', '--nodes', '--sync', '--engine'];
+
 /** Remembers how busy the machine was during the commands of a run, to tell the reader when a step fails. */
 export class BusyWatch {
   /** By the name of the result that the command saved. */
@@ -52,9 +65,28 @@ export class BusyWatch {
   /** A check mostly looks at the effect of the command before it, so these are the last two. */
   #latest: readonly MachineReading[] = [];
 
-  record(reading: MachineReading, savedNames: readonly string[]): void {
-    for (const name of savedNames) this.#ofResults.set(name, reading);
+  #isSequential = true;
+
+  record(reading: MachineReading, line: CommandLine): void {
+    for (const name of keptNames(line)) this.#ofResults.set(name, reading);
     this.#latest = [...this.#latest.slice(-1), reading];
+
+    const options = line.words.filter((word) => word.startsWith('--'));
+    this.#isSequential &&=
+      sequentialCommands.includes(line.words[0]!) &&
+      options.every((word) => sequentialOptions.includes(word));
+  }
+
+  /** False for a result that a quiet machine would give too. Advice to try again would teach people to retry real failures. */
+  mayDependOnTime(line: CommandLine, { exit, document }: Invoked): boolean {
+    const { error } = (document ?? {}) as Ending;
+    if (error !== undefined) return !requestError.test(error.code);
+    if (line.words[0] !== 'expect') return !this.#isSequential || exit > exitCodes.violated;
+
+    const fields = listCheckedFields(line);
+    if (fields.length === 0) return false;
+    const readsCluster = fields.some((name) => name !== 'last' && !this.#ofResults.has(name));
+    return readsCluster || !this.#isSequential || /Ms\b|\bcopies\b/.test(line.text);
   }
 
   /**

@@ -1,5 +1,6 @@
-import type { FaultView, HitView, LinkView } from '../../../model/snapshot.ts';
+import type { FaultView, HitView, LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { faultKinds } from '../../../faults/faults.ts';
+import type { Ending } from '../../commands/shared/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 
 /** A fault that a lab injected. */
@@ -9,13 +10,38 @@ export interface Injected {
   readonly line: number;
 }
 
+/** The faults that break links. */
+const linkBreakers = /^(partition|cut|isolate) /;
+
+const writeCommands = ['put', 'del', 'incr', 'cas', 'edit', 'sql', 'load'];
+
+/** The errors of a request whose node cannot be reached, or cannot reach enough other nodes. */
+const unreachedError = /^(unavailable|no-quorum|not-confirmed|not-replicated|node-down|connection-lost)$/;
+
 /**
- * Tracks which faults of a lab had an effect. A fault that held back no message with data, or did nothing to its
- * node, proves nothing, even if all steps passed.
+ * Tracks which faults of a lab had an effect. A fault without one proves nothing, even if all steps passed.
+ *
+ * Most effects are counted where they happen: the proxy holds back a message with data, or a node's disk fails. A broken
+ * link can also keep something from a node although no such message arrives at the proxy:
+ *
+ *     partition n1/n2 --reset    there is no connection, so n1 cannot even send the next write
+ *     partition n1/n2,n3         after `promote n2 --force`, n1 misses only the heartbeats that would depose it
+ *
+ * For these, the watch gets a snapshot before each command, and compares the two ends of each broken link.
  */
 export class FaultWatch {
   readonly #injected = new Map<string, Injected>();
   readonly #effective = new Set<string>();
+  /** The links that were broken before the latest command. */
+  #brokenLinks: readonly LinkView[] = [];
+  /** The node at which the latest command has written. `any`: it does not say. Null: it was no write. */
+  #writtenAt: string | null = null;
+  #hasBackgroundLoad = false;
+
+  /** Whether `recordSnapshot` has to be called before each command. */
+  watchesLinks(): boolean {
+    return this.missed().some(({ text }) => linkBreakers.test(text));
+  }
 
   /** Whether the active faults have to be read before this command, because it may end them. */
   mustLookBefore({ words }: CommandLine): boolean {
@@ -34,17 +60,59 @@ export class FaultWatch {
   }
 
   /** Reads from a command's document which faults it injected or ended. */
-  recordCommand({ line }: CommandLine, document: object | null): void {
+  recordCommand({ line, words }: CommandLine, document: object | null): void {
     const { id, text, changed, healed } = (document ?? {}) as Partial<
       Injected & { changed: boolean; healed: readonly Pick<FaultView, 'id' | 'hit'>[] }
     >;
     if (typeof id === 'string' && /^f\d+$/.test(id) && typeof text === 'string' && changed === true) {
       this.#injected.set(id, { id, text, line });
     }
-    for (const one of healed ?? []) this.recordHits(one);
+    for (const one of healed ?? []) this.#recordHits(one);
+    this.#recordRequest(words, document ?? {});
   }
 
-  recordHits({ id, hit }: Pick<FaultView, 'id' | 'hit'>): void {
+  #recordRequest(words: readonly string[], result: Ending & { readonly node?: string }): void {
+    const { error } = result.document ?? result;
+    if (error !== undefined && unreachedError.test(error.code)) {
+      const ends = this.#brokenLinks.filter(({ from, to }) =>
+        [from, to].includes(String(error.facts['node'])),
+      );
+      for (const link of ends) this.#credit(link);
+    }
+
+    const isWrite = writeCommands.includes(words[0]!) && error === undefined;
+    this.#writtenAt = this.#hasBackgroundLoad ? 'any' : isWrite ? (result.node ?? 'any') : null;
+    if (words[0] === 'load' && words[1] === 'stop') this.#hasBackgroundLoad = false;
+    if (words[0] === 'load' && words.includes('--background')) this.#hasBackgroundLoad = true;
+  }
+
+  /** Reads the hits of the active faults, and what the broken links have kept from nodes. Null: no cluster is up. */
+  recordSnapshot(snapshot: Snapshot | null): void {
+    if (snapshot !== null) {
+      for (const fault of snapshot.faults) this.#recordHits(fault);
+      for (const link of this.#brokenLinks)
+        if (this.#hasKeptWrite(link, snapshot) || hasKeptLeader(link, snapshot)) this.#credit(link);
+    }
+    this.#brokenLinks = snapshot?.links.filter(({ state }) => state === 'held' || state === 'reset') ?? [];
+    this.#writtenAt = null;
+  }
+
+  #hasKeptWrite(link: LinkView, snapshot: Snapshot): boolean {
+    if (link.state !== 'reset' || this.#writtenAt === null) return false;
+    // The node may have caught up if the fault has expired during the command.
+    const hasEnded = !snapshot.faults.some(({ id }) => link.faults.includes(id));
+    return listWriterPeers(link, snapshot).some(
+      ([writer, peer]) =>
+        [writer.id, 'any'].includes(this.#writtenAt!) &&
+        (hasEnded || peer.replicas.some(({ behind }) => behind !== 0)),
+    );
+  }
+
+  #credit({ faults }: Pick<LinkView, 'faults'>): void {
+    for (const id of faults) this.#effective.add(id);
+  }
+
+  #recordHits({ id, hit }: Pick<FaultView, 'id' | 'hit'>): void {
     if (hadEffect(hit)) this.#effective.add(id);
   }
 
@@ -55,7 +123,7 @@ export class FaultWatch {
   recordDetour({ node, homes }: Detour, links: readonly Pick<LinkView, 'from' | 'to' | 'faults'>[]): void {
     for (const { from, to, faults } of links) {
       const isBetween = (from === node && homes.includes(to)) || (to === node && homes.includes(from));
-      if (isBetween) for (const id of faults) this.#effective.add(id);
+      if (isBetween) this.#credit({ faults });
     }
   }
 
@@ -67,6 +135,31 @@ export class FaultWatch {
   missed(): readonly Injected[] {
     return [...this.#injected.values()].filter(({ id }) => !this.#effective.has(id));
   }
+}
+
+/** Whether one end of the link leads an epoch that the other end does not know. Other modes have no epochs. */
+function hasKeptLeader(link: LinkView, snapshot: Snapshot): boolean {
+  const epochsOf = ({ replicas }: NodeView): string =>
+    replicas
+      .map((replica) => (replica as { readonly epoch?: { readonly text: string } | null }).epoch?.text)
+      .join();
+  return listWriterPeers(link, snapshot).some(
+    ([writer, peer]) => peer.role !== null && epochsOf(writer) !== epochsOf(peer),
+  );
+}
+
+/** Each end of a link that takes writes, with the other end if that runs. The direction of a link depends on the engine. */
+function listWriterPeers(
+  { from, to }: LinkView,
+  { nodes, health }: Snapshot,
+): readonly (readonly [NodeView, NodeView])[] {
+  const [a, b] = nodes.filter(({ id, state }) => (id === from || id === to) && state === 'running');
+  if (a === undefined || b === undefined) return [];
+  const pairs = [
+    [a, b],
+    [b, a],
+  ] as const;
+  return pairs.filter(([{ id }]) => health.shards.some(({ writers }) => writers.includes(id)));
 }
 
 /** A write that `node` gave to stand-ins instead of these homes. */

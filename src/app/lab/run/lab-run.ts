@@ -10,9 +10,10 @@ import { readSaved } from '../../../cluster/state/saved-results.ts';
 import { clusterDir, makePrivateDir, removeTree } from '../../../cluster/state/state-dir.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { Elsewhere, Invoked } from '../../commands/command.ts';
+import type { Ending } from '../../commands/shared/obstacle.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
-import { fieldsInWord, keptNames, listCheckedFields } from '../parse/saved-names.ts';
+import { fieldsInWord, listCheckedFields } from '../parse/saved-names.ts';
 import {
   findTickedAnswer,
   withheldAnswerText,
@@ -33,7 +34,7 @@ import { makeRunDir, type RunDir } from './run-dir.ts';
 import { verdictOfExit, type LabVerdict } from '../verdict.ts';
 import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../../report/lab-page.ts';
-import { briefOutputOf, eventOf, isThin, outputOf } from './step-output.ts';
+import { briefOutputOf, describeFailure, eventOf, isThin, outputOf } from './step-output.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
 import { findKind } from '../../../engines/engines.ts';
 import { resolveOptionPath } from '../../commands/shared/mode-options.ts';
@@ -83,7 +84,9 @@ export interface LabStep {
   /** The output of a command without the parts that only a script needs. */
   readonly brief?: string;
   readonly document: object | null;
-  /** Only if the step failed or was inconclusive while the machine was busy: what was measured. */
+  /** Only for a `!` that has passed: why its command failed. */
+  readonly failure?: string;
+  /** Only if the step failed or was inconclusive while the machine was busy, and time may be the cause: what was measured. */
   readonly busy?: string;
 }
 
@@ -94,6 +97,9 @@ export interface JudgedQuestion {
 }
 
 const unexpectedSuccess = 'The command succeeded, but `!` expects it to fail.';
+const untriedFailure =
+  '`!` expects an operation that is tried and fails. For this error, use `expect-exit CODE`.';
+const fullDisk = "The disk of replab's state directory is full, so this result proves nothing.";
 
 /** Runs one lab on its own cluster, which `close` takes down. */
 export class LabRun {
@@ -128,20 +134,19 @@ export class LabRun {
   async command(line: CommandLine, mark: BlockMark | null = null): Promise<LabStep> {
     this.#hasBegun = true;
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
+    else if (this.#faults.watchesLinks()) this.#faults.recordSnapshot(await this.#readSnapshot());
     const began = performance.now();
     const endMeter = (this.#settings.meter ?? meterMachine)();
-    const invoked = await this.#invoke(line.words, true).finally(() =>
-      this.#busy.record(endMeter(), keptNames(line)),
-    );
+    const invoked = await this.#invoke(line.words, true).finally(() => this.#busy.record(endMeter(), line));
     const ms = Math.round(performance.now() - began);
     this.#last = invoked.document;
     this.#faults.recordCommand(line, invoked.document);
     const detour = findDetour(invoked.document);
     if (detour !== null) this.#faults.recordDetour(detour, (await this.#readSnapshot())?.links ?? []);
     this.#keepSaved();
-    const verdict = isThin(invoked.document) ? 'inconclusive' : verdictOfExit(invoked.exit, line.negated);
-    const succeededUnexpectedly = line.negated && verdict === 'failed';
-    const output = { said: outputOf(invoked, this.runDir.dir), ...briefOutputOf(invoked, this.runDir.dir) };
+    const { verdict, remark } = this.#judgeCommand(line, invoked);
+    const { dir } = this.runDir;
+    const said = outputOf(invoked, dir);
     return this.#transcript.addCommand({
       kind: 'command',
       line: line.line,
@@ -152,10 +157,33 @@ export class LabRun {
       exit: invoked.exit,
       event: eventOf(invoked.document),
       ms,
-      ...(succeededUnexpectedly ? { said: `${unexpectedSuccess}\n${output.said}`.trimEnd() } : output),
+      ...(remark === undefined
+        ? { said, ...briefOutputOf(invoked, dir) }
+        : { said: `${remark}\n${said}`.trimEnd() }),
       document: invoked.document,
-      ...this.#busy.noteOn(verdict, listCheckedFields(line)),
+      ...(line.negated && verdict === 'passed' && { failure: describeFailure(invoked, dir) }),
+      ...(this.#busy.mayDependOnTime(line, invoked) && this.#busy.noteOn(verdict, listCheckedFields(line))),
     });
+  }
+
+  /** `remark`: the reason for a verdict that the command's own output does not explain. */
+  #judgeCommand(
+    { negated }: CommandLine,
+    { exit, document }: Invoked,
+  ): { readonly verdict: LabVerdict; readonly remark?: string } {
+    const verdict = isThin(document) ? 'inconclusive' : verdictOfExit(exit, negated, document);
+    if (verdict === 'interrupted' || verdict === 'not-run') return { verdict };
+
+    // On a full disk, nodes refuse writes or crash, and their errors look like those of an injected fault.
+    const ending: Ending | null = document;
+    const hasFailed = exit !== exitCodes.ok || (ending?.seen ?? 0) !== 0;
+    if (hasFailed && verdict !== 'mistake' && this.runDir.isDiskFull())
+      return { verdict: 'not-run', remark: fullDisk };
+
+    if (negated && verdict === 'failed') return { verdict, remark: unexpectedSuccess };
+    if (negated && verdict === 'mistake' && exit !== exitCodes.usage)
+      return { verdict, remark: untriedFailure };
+    return { verdict };
   }
 
   /** Runs commands that the reader does not see. Afterwards `last` is again the result of the reader's command. */
@@ -239,7 +267,7 @@ export class LabRun {
     );
   }
 
-  /** The faults that held back no message with data, each as an inconclusive step. */
+  /** The faults that had no effect, each as an inconclusive step. */
   async missedFaults(): Promise<readonly LabStep[]> {
     if (this.#faults.missed().length > 0) await this.#readFaults();
     return this.#faults.missed().map(({ id, text, line }) => ({
@@ -373,8 +401,7 @@ export class LabRun {
   }
 
   async #readFaults(): Promise<void> {
-    const snapshot = await this.#readSnapshot();
-    for (const fault of snapshot?.faults ?? []) this.#faults.recordHits(fault);
+    this.#faults.recordSnapshot(await this.#readSnapshot());
     const { document } = await this.#invoke(['events', '--name', 'expired']);
     const { items = [] } = (document ?? {}) as { readonly items?: readonly StoredEvent[] };
     for (const { fields } of items.map(readEvent).filter(isNamed('expired'))) {

@@ -5,6 +5,7 @@ import {
   hasErrorCode,
 } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import { isMachineError } from '../../commands/shared/obstacle.ts';
 import type { BlockMark, CommandLine } from '../lab.ts';
 import type { LabStep } from './lab-run.ts';
 
@@ -20,7 +21,7 @@ export const noStep = {
   document: null,
 } as const satisfies Partial<LabStep>;
 
-/** The step for an error that ended a lab: a mistake in the lab, or a bug in replab. */
+/** The step for an error that ended a lab: a mistake in the lab, a failure of the machine, or a bug in replab. */
 export function errorStep(thrown: unknown): LabStep {
   const error = toReplabError(thrown);
   const line = hasErrorCode(error, 'bad-lab', 'bad-history', 'sql-error') ? error.facts.line : null;
@@ -30,7 +31,7 @@ export function errorStep(thrown: unknown): LabStep {
     kind: 'error',
     line: typeof line === 'number' ? line : 1,
     text: isMistake ? 'this line' : error.code,
-    verdict: isMistake ? 'mistake' : 'broken',
+    verdict: isMistake ? 'mistake' : isMachineError(error) ? 'not-run' : 'broken',
     said: isMistake ? describeError(error).why : summarizeError(error),
   };
 }

@@ -78,7 +78,7 @@ export async function runLab(lab: Lab, options: LabRunOptions): Promise<LabResul
   });
   const verdict = options.signal.aborted ? 'interrupted' : worst(steps.map((step) => step.verdict));
   const hasFailed = verdict !== 'passed' && verdict !== 'interrupted';
-  const keep = options.keep || (hasFailed && options.keepsFailures);
+  const keep = (options.keep || (hasFailed && options.keepsFailures)) && !run.runDir.isDiskFull();
   const { measures, findings } = chapterRun;
   const result = { lab, seed: options.seed, steps, explained, measures, findings, again: options.again };
   const ms = Math.round(performance.now() - began);

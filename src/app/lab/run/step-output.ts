@@ -1,4 +1,5 @@
 import type { Invoked } from '../../commands/command.ts';
+import type { Ending } from '../../commands/shared/obstacle.ts';
 import type { LabStep } from './lab-run.ts';
 import { hideFolder } from './run-dir.ts';
 
@@ -30,6 +31,12 @@ function joinOutput(texts: readonly string[], runDir: string): string {
 interface Refusal {
   readonly what: string;
   readonly why: string;
+}
+
+/** Why a command failed, in one line: its error, or else the first line of its output. */
+export function describeFailure({ document, out, err }: Invoked, runDir: string): string {
+  const { error } = (document ?? {}) as Ending;
+  return hideFolder((error?.what ?? (out || err)).trim().split('\n')[0]!, runDir);
 }
 
 /** True for a load that did fewer operations than its `--min`. */

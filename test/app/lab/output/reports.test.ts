@@ -6,6 +6,8 @@ import type { LabStep } from '../../../../src/app/lab/run/lab-run.ts';
 import { readLab } from '../../../../src/app/lab/parse/read-lab.ts';
 import { endText, stepText } from '../../../../src/app/lab/output/report-text.ts';
 import type { LabResult } from '../../../../src/app/lab/run/run-lab.ts';
+import { errorDocumentOf } from '../../../../src/app/cli/document.ts';
+import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import { skeleton } from '../../../../src/app/lab/skeleton.ts';
 import { tapOf } from '../../../../src/app/lab/output/tap.ts';
 import { exitOf, verdictOfExit, worst, type LabVerdict } from '../../../../src/app/lab/verdict.ts';
@@ -59,11 +61,32 @@ describe('verdicts', () => {
     [1, 'failed', 'passed'],
     [2, 'inconclusive', 'inconclusive'],
     [3, 'mistake', 'mistake'],
+    [4, 'mistake', 'mistake'],
+    [7, 'not-run', 'not-run'],
     [8, 'failed', 'passed'],
     [70, 'broken', 'broken'],
     [130, 'interrupted', 'interrupted'],
   ] as const)('exit %i is %s, and behind ! %s', ([exit, bare, negated]) => {
     expect([verdictOfExit(exit, false), verdictOfExit(exit, true)]).toEqual([bare, negated]);
+  });
+
+  test.for([
+    ['not-leader', 'failed', 'passed'],
+    ['no-such-node', 'mistake', 'mistake'],
+    ['selector-empty', 'failed', 'mistake'],
+    ['unsupported', 'failed', 'mistake'],
+    ['disk-full', 'not-run', 'not-run'],
+    ['not-saved', 'not-run', 'not-run'],
+    ['supervisor-gone', 'not-run', 'not-run'],
+  ] as const)('the error %s is %s, and behind ! %s', ([code, bare, negated]) => {
+    const document = errorDocumentOf(new ReplabError(code));
+    const { exit } = document;
+    expect([verdictOfExit(exit, false, document), verdictOfExit(exit, true, document)]).toEqual([
+      bare,
+      negated,
+    ]);
+    // The same error inside an `expect-exit` that has expected another code.
+    expect(verdictOfExit(1, false, { seen: exit, document })).toBe(bare);
   });
 
   test('have the exit codes of the command line', () => {

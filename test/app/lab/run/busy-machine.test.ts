@@ -69,6 +69,21 @@ describe('a check that fails', () => {
     expect(steps.at(-1)).not.toHaveProperty('busy');
   });
 
+  test.for([
+    ['kill n2\nexpect false', false],
+    ['get x\nexpect last.found', false],
+    ['get x --read n2\nexpect last.found', true],
+    ['expect leaders', true],
+  ] as const)('blames time only if it can be the cause: %j, %s', async ([lines, isBlamed]) => {
+    const failing = lines.split('\n').at(-1);
+    const settings = {
+      ...script(failing, { [failing]: { load: 30 } }),
+      signal: new AbortController().signal,
+    };
+    const { steps } = await runLab(readLab('s', 's', `up\nput x 1\n${lines}`), settings);
+    expect([steps.at(-1).verdict, 'busy' in steps.at(-1)]).toEqual(['failed', isBlamed]);
+  });
+
   test('says nothing if the fix before it was left out', async () => {
     const busyOf = async (failing: string): Promise<string | undefined> =>
       (await run(script(failing, { [failing]: { load: 30 } }), true)).steps.at(-1)!.busy;

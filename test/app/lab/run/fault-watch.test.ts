@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { FaultWatch, findDetour } from '../../../../src/app/lab/run/fault-watch.ts';
+import { at, node, sample } from '../../../cluster/client/sample.ts';
+import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
 
 test('a write that went to a stand-in counts for the faults between its node and the home, and for no other', () => {
   const watch = new FaultWatch();
@@ -13,4 +15,35 @@ test('a write that went to a stand-in counts for the faults between its node and
   ]);
   expect(watch.missed().map(({ id }) => id)).toEqual(['f3']);
   expect(findDetour({ node: 'n1', standIns: [] })).toBeNull();
+});
+
+const behind = [node('n1'), node('n2', { replicas: [at(9)] }), node('n3')];
+const promoted = statusOf(
+  [
+    [epochOf(1, 'n1'), 10],
+    [epochOf(2, 'n2'), 11],
+  ],
+  { role: 'leader', leader: 'n2' },
+);
+const splitBrain = [node('n1'), node('n2', { replicas: [promoted] })];
+const failure = (code: string) => ({ error: { code, facts: { node: 'n1' } } });
+
+test.for([
+  ['a reset link keeps a write from n2', 'n1:n2 reset', 'put', { node: 'n1' }, behind, true],
+  ['n2 has the write all the same', 'n2:n1 reset', 'put', { node: 'n1' }, undefined, false],
+  ['n2 lags, but nobody has written', 'n1:n2 reset', 'get', { node: 'n1' }, behind, false],
+  ['the write does not take this link', 'n3:n2 reset', 'put', { node: 'n1' }, behind, false],
+  ['a request fails for lack of the link', 'n2:n1 held', 'put', failure('not-replicated'), undefined, true],
+  ['a request fails for another reason', 'n2:n1 held', 'put', failure('sql-error'), undefined, false],
+  ['n1 does not hear of the new leader', 'n2:n1 held', 'promote', {}, splitBrain, true],
+] as const)('%s', ([, link, name, document, nodes, hasEffect]) => {
+  const [from, to, state] = link.split(/[: ]/);
+  const hit = { byClass: {}, payload: 0, bytes: 0, connections: 1, counts: {} };
+  const broken = { links: [{ from, to, state, faults: ['f1'] }], faults: [{ id: 'f1', hit }] };
+  const watch = new FaultWatch();
+  watch.recordCommand({ line: 1, words: ['cut'] }, { id: 'f1', text: `cut ${link}`, changed: true });
+  watch.recordSnapshot({ ...sample(), ...broken });
+  watch.recordCommand({ line: 2, words: [name] }, document);
+  watch.recordSnapshot({ ...sample(nodes && { nodes }), ...broken });
+  expect(watch.missed()).toHaveLength(hasEffect ? 0 : 1);
 });
