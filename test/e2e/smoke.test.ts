@@ -76,12 +76,24 @@ describe('smoke', () => {
     { engine: 'couchdb', count: 2 },
   ])('passes on $engine', { tags: 'full' }, async ({ engine, count }, { skip }) => {
     if (!(await isEngineInstalled(engine))) skip();
-    const { exit, labs, failures, stderr } = await runJson(shell(), ['smoke', '--engine', engine]);
-    expect([exit, failures]).toEqual([0, []]);
     // PostgreSQL has several leaders only from version 16 on.
-    const hasMesh = engine === 'postgres' && !stderr.includes('The mode multi-leader is not tested');
-    expect(labs).toHaveLength(count + Number(hasMesh));
+    const mode = engine === 'postgres' ? ['--mode', 'single-leader'] : [];
+    const { exit, labs, failures } = await runJson(shell(), ['smoke', '--engine', engine, ...mode]);
+    expect([exit, failures]).toEqual([0, []]);
+    expect(labs).toHaveLength(count);
   });
+
+  test(
+    'passes in both modes of PostgreSQL, or names --mode if it is too old',
+    { tags: 'full' },
+    async ({ skip }) => {
+      if (!(await isEngineInstalled('postgres'))) skip();
+      const { exit, stdout, stderr } = await shell().run(['smoke', '--engine', 'postgres']);
+      const isTooOld = stderr.includes('The mode multi-leader cannot be tested');
+      expect(exit).toBe(isTooOld ? 8 : 0);
+      expect(stdout + stderr).toContain(isTooOld ? '--mode single-leader' : '2 runs: 2 passed');
+    },
+  );
 
   test('refuses a mode that the engine lacks', async () => {
     const { exit, stderr } = await shell().run(['smoke', '--engine', 'redis', '--mode', 'leaderless']);
@@ -111,6 +123,24 @@ test('the script of the README and the manual passes as shown', async () => {
   // A step of less than 10 ms has no duration, in the sample or in this run.
   const durations = / +[\d.]+m?s$/gm;
   expectSample('docs/writing-labs.md', 'crash.replab', stdout.replaceAll(durations, ''), [durations]);
+});
+
+test('no script passes by a slip, and those with a split brain or a reset link pass', async () => {
+  const cwd = tempDir();
+  const verdicts = {
+    'put x 1\n! put x 2 --at n22': 'mistake',
+    '! put x 2 -c typo': 'mistake',
+    '! sql "INSRT INTO t VALUES (1)"': 'mistake',
+    'expect \'$count(nodes[id="n11" and role="leader"]) = 0\'': 'mistake',
+    'isolate n2 --reset': 'inconclusive',
+    'isolate n2 --reset\nput x 1': 'passed',
+    'partition n1/n2\npromote n2 --force': 'passed',
+    'node rm n2\nexpect \'$count(nodes[id="n2"]) = 0\'': 'passed',
+  };
+  for (const [i, lines] of Object.keys(verdicts).entries())
+    writeFileSync(join(cwd, `${i}.replab`), `up --nodes 2\n${lines}`);
+  const { labs } = await runJson(shell(), ['lab', 'run', '.'], { cwd });
+  expect(labs.map(({ verdict }) => verdict)).toEqual(Object.values(verdicts));
 });
 
 test('a folder of scripts is a test suite, with the line of each failure and mistake', async () => {

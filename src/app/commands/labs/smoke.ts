@@ -1,6 +1,6 @@
 /**
  * `replab smoke` is `replab lab run --ci` for the scripts in labs/smoke/, one for each mode. So the steps and their checks
- * are in those files, and this command only chooses the modes that the engine can run. On etcd, the lab runner
+ * are in those files, and this command only chooses the modes that the engine has. On etcd, the lab runner
  * replaces single-leader.replab with its variant, labs/smoke/engines/single-leader.replab.
  */
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { requireInstallation } from '../../../cluster/installations/require-engi
 import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
 import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
 import { modeNames, type ModeName } from '../../../replication/modes.ts';
-import { defineCommand, type Context } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { choice, flag, text, withCompletion } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
 import { findModeMisfit, parseEngineWord } from '../shared/engine-option.ts';
@@ -21,8 +21,8 @@ export const smokeCommand = defineCommand({
   summary: 'run a smoke test for CI: write, kill, partition and heal in each mode',
   notes: [
     'For each replication mode, replab starts a cluster of its own, writes, kills a node, partitions the network and heals it. It checks each step, that no acknowledged write is lost, and that the nodes converge. It prints a line for each step, and removes the cluster.',
-    'Exit code 0: all checks passed. 1: a check failed. 2: not decided. With --json, the result is that of `replab lab run`.',
-    'With --engine, the servers are those of a real database, in the modes that its installed version can run.',
+    'Exit code 0: all checks passed. 1: a check failed. 2: not decided. Any other code: the test could not run. With --json, the result is that of `replab lab run`.',
+    'With --engine, the servers are those of a real database, in the modes that it has. If the installed version cannot run one of them, choose another with --mode.',
     `The steps are plain scripts in ${join(ownLabs(), 'smoke')}. Copy one, change it, and run it with \`replab lab run FILE\`. \`replab help ci\` has a workflow for GitHub Actions.`,
   ],
   args: {},
@@ -46,19 +46,15 @@ export const smokeCommand = defineCommand({
     // If the run cannot begin, the report of an earlier run must not stay in its place.
     if (junit !== null) beginJunitFile('smoke', junit);
 
-    const modes = await chooseModes(context, engine, mode);
+    const modes = await chooseModes(engine, mode);
     const scripts = modes.map((one) => join(ownLabs(), 'smoke', `${one}.replab`));
     const asked = askForLabs('run', scripts, { ...defaultLabOptions(), ci: true, engine, junit, keep });
     return { kind: 'lab', context, asked: { ...asked, keepsFailures: false } };
   },
 });
 
-/** Warns of a mode that needs another version of the server, such as multi-leader on PostgreSQL 15. Throws if none is left. */
-async function chooseModes(
-  context: Context,
-  engineWord: string | null,
-  onlyMode: string | null,
-): Promise<readonly string[]> {
+/** Throws for a mode that needs another version of the server, such as multi-leader on PostgreSQL 15. */
+async function chooseModes(engineWord: string | null, onlyMode: string | null): Promise<readonly string[]> {
   const engine = findEngineOf(engineWord);
   const supported = modeNames.filter((mode) => mode in engine.modes);
   if (onlyMode !== null && !supported.includes(onlyMode))
@@ -72,12 +68,14 @@ async function chooseModes(
     mode,
     misfit: installation === undefined ? null : findModeMisfit(engine.modes[mode as ModeName]!, installation),
   }));
-  const advice = `Choose another version with \`--engine ${engine.name}@VERSION\`. \`replab engines\` lists those that are installed.`;
   const runnable = candidates.filter(({ misfit }) => misfit === null).map(({ mode }) => mode);
-  if (runnable.length === 0) throw new ReplabError('unsupported', { detail: candidates[0]!.misfit, advice });
+  const unfit = candidates.find(({ misfit }) => misfit !== null);
+  if (unfit === undefined) return runnable;
 
-  for (const { mode, misfit } of candidates) {
-    if (misfit !== null) context.warn(`The mode ${mode} is not tested. ${misfit} ${advice}`);
-  }
-  return runnable;
+  const otherMode =
+    runnable.length === 0 ? '' : `To test only what this version can run, add \`--mode ${runnable[0]}\`. `;
+  throw new ReplabError('unsupported', {
+    detail: `The mode ${unfit.mode} cannot be tested. ${unfit.misfit}`,
+    advice: `${otherMode}Choose another version with \`--engine ${engine.name}@VERSION\`. \`replab engines\` lists those that are installed.`,
+  });
 }
