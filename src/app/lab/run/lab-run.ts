@@ -56,6 +56,8 @@ export interface RunSettings {
   readonly seed: number;
   /** The command line that repeats the run. */
   readonly again: string;
+  /** Aborts when the user interrupts the run. */
+  readonly signal?: AbortSignal;
   /** The time that a reader takes between two commands; none by default. */
   readonly paceMs?: number;
   /** Measures how busy the machine is during a command. The default measures this machine. */
@@ -135,6 +137,10 @@ export class LabRun {
     this.#hasBegun = true;
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
     else if (this.#faults.watchesLinks()) this.#faults.recordSnapshot(await this.#readSnapshot());
+    // A command hears only of a signal that comes after its start, so it must not start after one.
+    if (this.#settings.signal?.aborted === true)
+      return { ...noStep, line: line.line, text: line.text, verdict: 'interrupted', said: '' };
+
     const began = performance.now();
     const endMeter = (this.#settings.meter ?? meterMachine)();
     const invoked = await this.#invoke(line.words, true).finally(() => this.#busy.record(endMeter(), line));

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
 import { FaultWatch, findDetour } from '../../../../src/app/lab/run/fault-watch.ts';
+import { readLab } from '../../../../src/app/lab/parse/read-lab.ts';
+import { runLab } from '../../../../src/app/lab/run/run-lab.ts';
+import { tempDir } from '../../../support/until.ts';
 import { at, node, sample } from '../../../cluster/client/sample.ts';
 import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
 
@@ -46,4 +49,22 @@ test.for([
   watch.recordCommand({ line: 2, words: [name] }, document);
   watch.recordSnapshot({ ...sample(nodes && { nodes }), ...broken });
   expect(watch.missed()).toHaveLength(hasEffect ? 0 : 1);
+});
+
+test('a signal that comes while the run reads its faults keeps the next command from starting', async () => {
+  const interruption = new AbortController();
+  const ran: string[] = [];
+  const invoke = (words: readonly string[]) => {
+    ran.push(words[4]);
+    if (words[4] === 'events') interruption.abort();
+    return Promise.resolve({
+      exit: 0,
+      out: '',
+      err: '',
+      document: words[4] === 'cut' ? { id: 'f1', text: 'cut n1:n2', changed: true } : null,
+    });
+  };
+  const lab = readLab('s', 's', 'up\ncut n1:n2\nheal');
+  const { verdict } = await runLab(lab, { root: tempDir(), seed: 1, invoke, signal: interruption.signal });
+  expect([verdict, ran]).toEqual(['interrupted', ['up', 'cut', 'events', 'down']]);
 });
