@@ -11,10 +11,12 @@ import { type Output, printError } from '../output.ts';
 import type { CaughtInterrupts } from '../run.ts';
 import { readLine, shellUsageError } from './line.ts';
 import { createPrompt } from './prompt.ts';
-import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { splitScript } from './script.ts';
+import { appendLine } from '../../../cluster/os/append-line.ts';
+import { openFile } from '../../../cluster/os/open-file.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
 export interface ShellOptions {
@@ -174,7 +176,8 @@ export function openHistory(root: string): TypedHistory {
       lines.unshift(line);
       ignoreErrors(() => {
         makePrivateDir(root);
-        appendFileSync(path, `${line}\n`, { mode: 0o600 });
+        using file = openFile(path, 'a', 0o600);
+        appendLine(file.fd, line);
       });
     },
   };
