@@ -66,7 +66,7 @@ describe('the baseline', () => {
     await ok('down', '--keep');
     expect(await say(['up', '--init', writeSql('create table t (a);')])).toMatchObject({
       exit: 8,
-      stderr: expect.stringMatching(/no record of a complete load.*`replab up -c c1`/s),
+      stderr: expect.stringMatching(/no record that it has loaded.*without --init/s),
     });
     await ok('up');
     expect(await ok('get', 'x')).toBe('1\n');

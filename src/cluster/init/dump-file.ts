@@ -120,7 +120,7 @@ export async function readDump(
     });
     mayBeRequest = false;
 
-    refusePart(file);
+    refuseIncomplete(file);
     if (!host.startsPrograms && file.programAt !== undefined)
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
     return addUpPart({ file: { ...file, toolWarnings, warnings: [...toolWarnings, ...file.warnings] } });
@@ -166,7 +166,7 @@ async function checkDump(
 }
 
 /** Throws DumpError for a file that would load without an error, but only in part. */
-function refusePart({ text, dump: { openCommentAt, missingEnd } }: DumpFile): void {
+function refuseIncomplete({ text, dump: { openCommentAt, missingEnd } }: DumpFile): void {
   if (openCommentAt !== undefined)
     throw new DumpError(openCommentAt, 'this comment has no end, so it hides the rest of the file');
   if (missingEnd !== undefined)

@@ -11,6 +11,7 @@ import type { InitHost } from './host.ts';
 import { asNote, asWarning, type InitMessage } from './message.ts';
 import {
   hasUpperExtension,
+  listFiles,
   programName,
   sqlName,
   sureDownName,
@@ -75,9 +76,9 @@ export function describeLayout(
   ];
 }
 
-/** Whether the path has an `--init` of its own. */
+/** Whether the path, or something in it, has an `--init` of its own. */
 export function isGiven(path: string, { paths }: InitOptions): boolean {
-  return paths.some((given) => resolve(given) === resolve(path));
+  return paths.some((given) => `${resolve(given)}/`.startsWith(`${resolve(path)}/`));
 }
 
 /** A warning with the options that load the skipped path too. There is none if they do so already. */
@@ -93,7 +94,9 @@ function describeSkip(
   if (isGiven(skipped, options)) return [];
   const warning = `--init skips ${skipped}, which ${why}.`;
   if (/\.sh$/i.test(name)) return [asWarning(`${warning} Run a script with --setup.`)];
-  if (sureDownName.test(name) || !sqlName.test(name)) return [asWarning(warning)];
+  const isDown = sureDownName.test(name) || /^(?:down|undo|rollback|revert)s?$/i.test(name);
+  if (isDown || ![name, ...listFiles(skipped, 2)].some((file) => sqlName.test(file)))
+    return [asWarning(warning)];
 
   // The advice inserts the path after the folder and the files of it that are given already, or before the folder.
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));

@@ -116,7 +116,10 @@ function listScripts(path: string, names: readonly string[]): InitFiles['session
   return scripts.map((name) => [{ name }]);
 }
 
-/** With no tool to say which files belong, a skipped `03_seed.sh` or `more/a.sql` may be a part of the data. */
+/**
+ * With no tool to say which files belong, a skipped `03_seed.sh` or `migrations/` may be a part of the data. Any other subfolder
+ * is as often not meant to run: `down/`, `archive/`, `queries/`.
+ */
 function refuseLeftOutScripts(folder: string, leftOut: readonly string[], options: InitOptions): void {
   for (const name of leftOut) {
     const path = join(folder, name);
@@ -126,13 +129,15 @@ function refuseLeftOutScripts(folder: string, leftOut: readonly string[], option
   }
 }
 
-/** Null for a path that holds no script. */
+/** Null for a path that is no part of the data. */
 function adviseLoading(path: string): string | null {
   const name = basename(path);
   if (programName.test(name))
-    return 'Name the SQL files with one --init each, and run the rest with --setup.';
+    return 'If the data need it, name the SQL files with one --init each, and run the rest with --setup. If not, move it out of the folder.';
   if (packedSqlName.test(name)) return 'Unpack that file, or pack it with gzip.';
-  if (listFiles(path, maxLevels).some((file) => sqlName.test(file)))
+  if (/\.(?:[a-z]+sql|ddl)$/i.test(name))
+    return 'Give that file an --init of its own, or let its name end in .sql.';
+  if (/^(?:\d|migrat)/i.test(name) && listFiles(path, maxLevels).some((file) => sqlName.test(file)))
     return 'Give that subfolder an --init of its own, or name the files to load with one --init each.';
   return null;
 }

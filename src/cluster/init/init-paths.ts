@@ -44,7 +44,7 @@ export async function readInitPaths(
 
   return {
     hash: hashInitFiles(paths.flatMap(({ sessions }) => sessions.flat().map(({ text }) => text))),
-    sources: [...given, ...lists.flatMap(({ sessions }) => sessions.flat().map(({ name }) => name))],
+    sources: lists.flatMap(({ sessions }) => sessions.flat().map(({ name }) => name)),
     async load(cluster) {
       for (const { sessions, listed } of paths)
         for (const files of sessions) await loadInitFiles(host, cluster, files, listed.layout);

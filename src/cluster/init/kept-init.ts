@@ -14,7 +14,7 @@ import type { DumpText } from './dumps/contract.ts';
 
 export interface InitIdentity {
   readonly hash: string;
-  /** The paths of the files and their folders. */
+  /** The paths of the files. */
   readonly sources: readonly string[];
 }
 
@@ -40,16 +40,12 @@ export function saveInitHash(dir: string, hash: string): void {
   }
 }
 
-/** Throws `kept-differs` unless the data come from these files. */
+/** Throws `init-changed` unless the data come from these files. */
 export function requireSameInit(kept: ClusterRecord, dir: string, { hash, sources }: InitIdentity): void {
   if (!existsSync(paths.initHash(dir)) && predateOlderData(sources, kept, dir)) saveInitHash(dir, hash);
   const saved = tryOr(() => readFileSync(paths.initHash(dir), 'utf8'), null);
   if (saved === hash) return;
-  const why =
-    saved === null
-      ? 'It has no record of a complete load by --init, so its data may not be those of these files'
-      : 'The files of --init have changed since the cluster loaded them';
-  throw new ReplabError('kept-differs', { cluster: kept.spec.name, field: 'init', why });
+  throw new ReplabError('init-changed', { cluster: kept.spec.name, isRecorded: saved !== null });
 }
 
 /**

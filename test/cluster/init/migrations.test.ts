@@ -131,6 +131,8 @@ test.for<readonly [Files, string]>([
   [['V1__a.sql', 'afterEachMigrateStatement.sql'], 'Statement.sql, so --init would load a part'],
   [['1_a.sql', '2_b.js'], '2_b.js, so it would load only a part'],
   [['a.sql', 'b.sh'], 'run the rest with --setup'],
+  [['a.sql', 'seed.py'], 'run the rest with --setup'],
+  [['01.sql', '02.psql'], 'let its name end in .sql'],
   [['a.sql', 'b.sql.zst'], 'b.sql.zst, so it would load only a part'],
   [['schema.sql', '2020_old/up.sql'], '2020_old, so it would load only a part'],
   [['schema.sql', 'migration/V1__a.sql'], 'Give that subfolder an --init of its own'],
@@ -152,6 +154,12 @@ test('a migration of Flyway in the source code of the project is refused too', (
   expect(() => list(project, 'src/main/resources/db')).toThrow(
     /Only Flyway can run \S+\/src\/main\/java\/db\/V2__B\.java/,
   );
+});
+
+test('a subfolder of down migrations is skipped, and nobody is told to load it', () => {
+  const { said } = list(['schema.sql', 'down/schema.sql']);
+  expect(said).toContain('skips');
+  expect(said).not.toContain('To load it too');
 });
 
 test('a subfolder with an --init of its own is not left out', () => {

@@ -110,6 +110,9 @@ export const clusterAdvice: Readonly<
   'kept-differs': [
     { up: oneNode, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
   ],
+  'init-changed': {
+    notMade: 'it needs a file that changes between two starts; test/e2e/baseline.test.ts has one',
+  },
   'port-taken': { forPeople: 'which port is free' },
   stopping: { forPeople: 'it ends by itself' },
   bypassed: { notMade: 'it needs a real engine; test/e2e/engines/direct.test.ts plants a connection' },

@@ -150,7 +150,7 @@ export const clusterErrors = {
   'cluster-kept': defineError(
     notFound,
     (f) => `Cluster ${f.cluster} is down; its data are kept.`,
-    '`replab down --keep` ended it.',
+    '`replab down --keep` has kept them.',
     (f) => `Start it again: \`replab up${c(f)}\`. Or remove its data: \`replab down${c(f)}\`.`,
   ),
   'supervisor-gone': defineError<'reaped'>(
@@ -206,11 +206,21 @@ export const clusterErrors = {
     (f) =>
       `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
   ),
-  'kept-differs': defineError<'field' | 'kept' | 'asked' | 'origin' | 'why'>(
+  'init-changed': defineError<'isRecorded'>(
+    refused,
+    (f) => `The kept data of cluster ${f.cluster} may not be those of --init.`,
+    (f) =>
+      f.isRecorded
+        ? 'The files of --init have changed since the cluster loaded them.'
+        : 'The cluster has no record that it has loaded these files completely.',
+    (f) =>
+      `To load the files, first remove the data: \`replab down -c ${f.cluster}\`. To keep the data as they are, start without --init, and without the key init in replab.yaml.`,
+  ),
+  'kept-differs': defineError<'field' | 'kept' | 'asked' | 'origin'>(
     refused,
     (f) => `The kept data of cluster ${f.cluster} do not fit these options.`,
     (f) =>
-      `${f.field === 'init' ? f.why : `The cluster ${f.detail ? 'last ran' : 'was created'} with ${f.field} ${f.kept}, not ${f.asked}`}${f.origin ? ` (${f.origin})` : ''}.${f.detail ? ` ${f.detail}.` : ''}`,
+      `The cluster ${f.detail ? 'last ran' : 'was created'} with ${f.field} ${f.kept}, not ${f.asked}${f.origin ? ` (${f.origin})` : ''}.${f.detail ? ` ${f.detail}.` : ''}`,
     (f) =>
       `Start it as it was: \`replab up${c(f)}${f.origin ? ' --file none' : ''}\`. Or remove its data first: \`replab down${c(f)}\`.`,
   ),

@@ -39,8 +39,8 @@ export const maxLevels = 12;
 
 export const sqlName = /\.sql(?:\.gz)?$/i;
 export const lowerSqlName = /\.sql(?:\.gz)?$/;
-/** A shell script, or a migration in code: `seed.sh`, `2_a.py`. */
-export const programName = /\.sh$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
+/** A shell script, or a migration or seed in code: `setup.sh`, `2_a.py`, `seed.ts`. */
+export const programName = /\.sh$|^(?:\d|seed).*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 /** A name that a tool gives only to down migrations: `U2__a.sql`, `2_a.down.sql`. */
 export const sureDownName = /^U\d[\d._]*__|^\d+_.*\.down\.sql/i;
 

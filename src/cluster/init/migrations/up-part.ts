@@ -89,7 +89,7 @@ export async function keepUpPart(
     if (variable !== undefined)
       throw new DumpError(
         at,
-        `${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, and replab does not know its value`,
+        `${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, and replab does not know its value${hasPlaceholders ? `. If it is text, put placeholderReplacement=false in ${source}.conf` : ''}`,
       );
     return hasBreakpoints ? line.replaceAll('--> statement-breakpoint', ';') : line;
   };
