@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { isAlive } from '../../src/cluster/os/process-identity.ts';
 import { until } from '../support/until.ts';
+import { recordIn } from './remains.ts';
 import { cluster, shell } from './replab.ts';
 
 interface Up {
@@ -20,6 +22,19 @@ function runs(pid: number): boolean {
 }
 
 describe('up and down', () => {
+  test('a down without a name spares kept data after a crash', async () => {
+    const { env, ok, say, run } = shell();
+    await ok('up', '--nodes', '1');
+    await ok('down', '--keep');
+    await ok('up');
+    const { supervisor } = recordIn(env, 'c1');
+    process.kill(supervisor.pid, 'SIGKILL');
+    await until('the end of the supervisor', () => !isAlive(supervisor));
+    expect(await say(['down'])).toMatchObject({ exit: 4, stderr: expect.stringContaining('down -c c1') });
+    expect(await run(['down'], { env: { REPLAB_CLUSTER: 'c1' } })).toMatchObject({ exit: 4 });
+    await ok('down', '-c', 'c1');
+  });
+
   test('shows the status and what to do next; down leaves nothing', async () => {
     const { say, json, ok } = shell();
     const up = await say(['up', '--nodes', '2']);

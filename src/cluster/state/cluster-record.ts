@@ -75,6 +75,8 @@ export interface ClusterRecord {
   readonly configuration?: Configuration;
   /** The `life` in which the nodes have served. While it differs, the servers of a real engine start for the first time. */
   readonly servedLife?: string | undefined;
+  /** The cluster has started from data that `down --keep` had kept. */
+  readonly wasKept?: true;
   readonly baseline?: BaselineRecord;
   /** The leader of a real engine. */
   readonly writers?: LeaderRecord;
@@ -319,6 +321,7 @@ const recordFields: FieldSchemas<ClusterRecord> = {
   ),
   writers: v.optional(v.object({ node: v.string(), former: v.array(jsonCount) })),
   reaper: v.optional(identity),
+  wasKept: v.optional(v.literal(true)),
   serverProgram: v.optional(v.string()),
   serverMajor: v.optional(v.string()),
   attached: v.optional(v.object({ servers: jsonObject })),

@@ -1,10 +1,11 @@
+import { isAlive } from '../../../cluster/os/process-identity.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { takeDownCluster } from '../../../cluster/state/take-down.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { flag } from '../params.ts';
-import { readRecord } from '../../../cluster/state/cluster-record.ts';
+import { readRecord, type ClusterRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { advise } from '../../../lib/advice.ts';
 
@@ -13,7 +14,7 @@ export const downCommand = defineCommand({
   summary: 'stop a cluster and delete its data',
   notes: [
     "The command returns when all of the cluster's processes have exited. If any survive, it lists them and exits with 6.",
-    'It deletes the data of a kept cluster only if you name that cluster, with -c or REPLAB_CLUSTER. Without a name, it exits with 4 and deletes nothing.',
+    'It deletes the data of a kept cluster only if you name that cluster with -c. Otherwise, even with REPLAB_CLUSTER, it exits with 4 and deletes nothing.',
     'It also cleans up after a killed supervisor. An unresponsive supervisor is killed.',
   ],
   args: {},
@@ -29,8 +30,8 @@ export const downCommand = defineCommand({
     const { root, signal, timeoutMs: withinMs, progress } = context;
     const read = readRecord(clusterDir(root, cluster));
     // A script's cleanup often runs `down` once too often. The only cluster left is then one that the user has kept.
-    const isKept = read.type === 'record' && read.record.phase === 'kept';
-    if (isKept && context.cluster === null && !keep) throw new ReplabError('cluster-kept', { cluster });
+    const isKept = read.type === 'record' && holdsKeptData(read.record);
+    if (isKept && context.typedCluster === null && !keep) throw new ReplabError('cluster-kept', { cluster });
 
     const wasAttached = read.type === 'record' && read.record.attached !== undefined;
     const { was, ended, event } = await takeDownCluster(root, cluster, {
@@ -64,3 +65,8 @@ export const downCommand = defineCommand({
     };
   },
 });
+
+/** Also true if a crash or a reboot has ended a cluster that ran on kept data. */
+function holdsKeptData({ phase, wasKept, supervisor }: ClusterRecord): boolean {
+  return phase === 'kept' || (wasKept === true && !isAlive(supervisor));
+}

@@ -208,6 +208,7 @@ function takenOver(
             ...(spec.program && { program: spec.program }),
             ...(spec.lagMs !== undefined && { lagMs: spec.lagMs, lagNode: spec.lagNode }),
           },
+    ...(record.phase === 'kept' && { wasKept: true }),
     formats: lineFormats,
     mark: newMark(),
     phase: 'starting',
