@@ -7,6 +7,8 @@ export interface ClientVariables {
   readonly url: string;
   /** The words for the engine in the names of variables and in the schemes of URLs, also those that only a driver uses. */
   readonly words: readonly string[];
+  /** Its clients cannot read a login in a URL, so only the variables of `list` have it. */
+  readonly hasBareUrls?: true;
   /** The port at which its servers usually listen. */
   readonly defaultPort?: string;
   /** The variables for the engine's own client. `saveFile` stores a file with the cluster, and returns its folder. */

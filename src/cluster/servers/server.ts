@@ -21,6 +21,7 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
   /**
    * The listeners that all other nodes reach at one address, by name. Each gets a port in `ports`, and a *hub*: a port of the
    * proxy that finds out which node calls. An engine that takes one address for each peer uses `peers` instead.
+   * The name `peer` marks a service without a login: its hub lets only nodes through.
    */
   readonly services?: readonly string[];
   /** The name of a port in `ports` that only other nodes call. The links in `peers` then lead there. */

@@ -11,20 +11,26 @@ import type { EtcdStatus } from './gateway.ts';
 import { nameSecretHost, rootUser } from './login.ts';
 import { connectToSocketFile } from './ports.ts';
 
+/** A follower waits this long for the leader, which does its steps only while it starts: a user may have run `auth disable` since. */
+const leaderFirstMs = 3000;
+
 /** Resolves with true when this member demands a login, and with false if the node ends before that. */
 export function enableEtcdLogin(node: ServerNode): Promise<boolean> {
+  const startMs = performance.now();
   // A round fails while the server does not listen yet.
-  const tryRound = (): Promise<boolean> => runRound(node).catch(() => false);
+  const tryRound = (): Promise<boolean> =>
+    runRound(node, performance.now() - startMs > leaderFirstMs).catch(() => false);
   return pollUntil(tryRound, { pauseMs: startPause, signal: node.signal }).catch(() => false);
 }
 
-/** Whether the member demands a login. If it does not, and leads, this takes all steps, also after an interrupted round. */
-async function runRound(node: ServerNode): Promise<boolean> {
+/** Whether the member demands a login. If it does not, and it is its turn, this takes all steps, also after an interrupted round. */
+async function runRound(node: ServerNode, mayFollow: boolean): Promise<boolean> {
   const read = await post(node, 'kv/range', { key: 'AA==', serializable: true });
   if (read.includes('user name is empty')) return true;
 
   const { header, leader } = JSON.parse(await post(node, 'maintenance/status', {})) as EtcdStatus;
-  if (leader !== header.member_id) return false;
+  const isItsTurn = leader === header.member_id || (mayFollow && leader !== undefined);
+  if (!isItsTurn) return false;
 
   // Kept data may have this user already, with another password.
   const login = { name: rootUser, password: node.endpoint.password };

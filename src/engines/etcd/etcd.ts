@@ -75,9 +75,8 @@ export const etcdEngine = defineServerEngine({
   variables: {
     url: 'ETCD_ENDPOINTS',
     words: ['etcd'],
-    // The clients of etcd take the login apart from the endpoints.
+    hasBareUrls: true,
     list: ({ host, port, user, password }) => ({
-      ETCD_ENDPOINTS: `http://${host}:${port}`,
       ETCD_USERNAME: user,
       ETCD_PASSWORD: password,
       ETCDCTL_ENDPOINTS: `http://${host}:${port}`,

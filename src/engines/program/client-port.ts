@@ -1,7 +1,8 @@
 /**
  * The TCP port at which replab's clients reach one user's program, through the proxy. It runs in the supervisor. A client sends
- * the cluster's password in a line, and then JSON lines such as `{"id":1,"body":{"type":"read","key":"x"}}`. The port writes the body to the program, and returns the
- * program's reply with the same `id`. A line with `isLook` gets the values that replab knows, and the program sees nothing.
+ * the cluster's password in a line, and then JSON lines such as `{"id":1,"body":{"type":"read","key":"x"}}`. The port writes the
+ * body to the program, and returns the program's reply with the same `id`. A line with `isLook` gets the values that replab
+ * knows, and the program sees nothing.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { formatJson, isJsonObject, tryExactJson } from '../../lib/exact-json.ts';

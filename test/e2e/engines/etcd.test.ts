@@ -71,7 +71,17 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', () => {
     expect(await post(replab, 'auth/authenticate', { name, password })).toContain('"token"');
     const env = await ok('env');
     expect(env).toMatch(new RegExp(`ETCD_ENDPOINTS='?${origin}`));
+    expect(env).not.toContain('root:');
     expect(env).toMatch(new RegExp(`ETCDCTL_PASSWORD='?${password}`));
+  });
+
+  test('a follower that starts after `auth disable` switches the login on again', async () => {
+    const replab = await etcd();
+    await asReplab(replab, (gateway) => gateway.call('auth/disable'));
+    await replab.ok('wait', 'caught-up');
+    await replab.ok('restart', 'follower');
+    await replab.ok('wait', 'caught-up');
+    expect(await post(replab, 'kv/range', { key: btoa('x') })).toContain('user name is empty');
   });
 
   test('a follower catches up from a saved disk, unless that is from before a wipe or reset', async () => {

@@ -34,7 +34,14 @@ export async function buildProgramEnv(
     else if (source !== undefined)
       variables[url.name] = await findNamedUrl({ ...context, cluster: source }, url);
   }
-  return variables;
+  return cluster.kind.engine.variables.hasBareUrls ? removeLogins(variables, cluster.password) : variables;
+}
+
+function removeLogins(variables: Variables, password: string): Variables {
+  const login = new RegExp(`(?<=//)\\w+:${password}@`, 'g');
+  return Object.fromEntries(
+    Object.entries(variables).map(([name, value]) => [name, value?.replaceAll(login, '') ?? null]),
+  );
 }
 
 async function findUrls(
