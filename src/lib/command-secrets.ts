@@ -8,7 +8,7 @@
  * Only the command is searched for names. So the data in a report stay as they are, even a key that is called `token`.
  */
 import { quoteWord, splitWords } from './shell-words.ts';
-import { hidePasswords, mayBeOrdinary } from './url-password.ts';
+import { hidePasswords } from './url-password.ts';
 
 interface Secret {
   /** The text before the value: a variable, an option, or the user of a DSN. */
@@ -16,7 +16,7 @@ interface Secret {
   readonly value: string;
 }
 
-const secretWord = '(?:passw(?:or)?d|pwd|secret|token)';
+const secretWord = '(?:passw(?:or)?d|(?<=_)pass(?![a-z])|pwd|secret|token|api[_-]?key)';
 const secretName = String.raw`(?<![\w.-])[\w.-]{0,64}?${secretWord}[\w.-]{0,64}`;
 const secretOption = new RegExp(`^(?=-)${secretName}$`, 'i');
 const wholeAssignment = new RegExp(`^(?:--env=|\\w+:)?(?<name>${secretName})==?(?<value>.+)`, 'is');
@@ -25,17 +25,24 @@ const envKeywords = /^(?:\w+,)*(?:password|keep)(?:,\w+)*$/i;
 /** `TOKEN_STORE=redis_main` is about a secret, but its value may well be in other texts. */
 const aboutSecret = new RegExp(`${secretWord}(?!$|.*(?:key|${secretWord}))`, 'i');
 
-/** A value in a line of the shell. One that begins with `$` only refers to a secret. */
-const shellValue = String.raw`(?!"?\$[\w{(])(?:"(?<value>(?:[^"\\]|\\.)*)"|'(?<value>[^']*)'|(?<value>(?:\\.|[^\s;&|'"])+))`;
+/** A short word or number, such as `test` or `postgres`. To hide it everywhere would garble a report. */
+const ordinaryText = /^(?:.{1,3}|[a-z]{1,8}|\d{1,5})$/i;
+
+/** A value in a line of the shell or in JSON. One that begins with `$` only refers to a secret. */
+const shellValue = String.raw`(?!\\?"?\$[\w{(])(?:\\"(?<value>.*?)\\"|"(?<value>(?:[^"\\]|\\.)*)"|'(?<value>[^']*)'|(?<value>(?:\\.|[^\s;&|'"])+))`;
 const secretsInWord = [
-  // `API_TOKEN=x`, `--password=x`, and `"token": "x"` in JSON.
-  String.raw`(?<name>${secretName})(?:=(?!=)|["']:\s*|:\s+)${shellValue}`,
-  // `--password x`
-  String.raw`(?=-)(?<name>${secretName})[ \t]+(?!-)${shellValue}`,
+  // `API_TOKEN=x`, `user[password]=x`, `X-Token: x`, and `"token": "x"` in JSON. `npm run token:refresh` has no value.
+  String.raw`(?<name>${secretName})(?:\]?=(?!=)| = |\\?["']:\s*|:(?:\s+|(?=["']))|(?<=\w-\w+):)${shellValue}`,
+  // `--password x`, and `password 'x'` in SQL.
+  String.raw`(?<name>(?=-)${secretName}|\bpassword(?= '))[ \t]+(?!-)${shellValue}`,
   // `"API_TOKEN=x y"`
   String.raw`(?<quote>["'])(?<name>${secretName})=(?!\$)(?<value>.+?)\k<quote>`,
+  // The default of a variable: `${PGPASSWORD:-x}`.
+  String.raw`(?<name>${secretName})(?::-|:=)(?!\$)(?<value>[^}]+)\}`,
+  // An HTTP header: `Authorization: Bearer x`.
+  String.raw`\bAuthorization: *(?<name>Bearer|Basic|Token) +(?!\$)(?<value>[^\s'"\\]+)`,
   // The DSN of Go's driver for MySQL: `app:x@tcp(db)/shop`.
-  String.raw`(?<![^\s='"])(?<name>[^\s:='"]+):(?!//)(?<value>\S{1,256})@(?:(?:tcp[46]?|unix)\(|/)`,
+  String.raw`(?<![^\s='"])(?<name>[^\s:='"]+):(?!//)(?<value>\S{1,256})@(?:(?:tcp[46]?|unix)?\(|/)`,
 ].map((pattern) => new RegExp(pattern, 'gi'));
 
 /** Returns a function that hides the secrets of these words, and the passwords of all URLs, in any text. */
@@ -83,6 +90,6 @@ function toPattern({ name, value }: Secret): string {
   const spellings = [inQuotes, inEscapedQuotes, JSON.stringify(value).slice(1, -1), value];
   const anySpelling = `(?:${spellings.map((one) => RegExp.escape(one)).join('|')})`;
 
-  if (!mayBeOrdinary(value) && !aboutSecret.test(name)) return anySpelling;
+  if (!ordinaryText.test(value) && !aboutSecret.test(name)) return anySpelling;
   return String.raw`(?<=(?<![A-Za-z_])${RegExp.escape(name)}(?:\W|\\\d{3}){1,12})${anySpelling}(?!\w)`;
 }

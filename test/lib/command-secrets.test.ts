@@ -13,6 +13,13 @@ test.for([
   [`sh -c 'A_SECRET="a b" env "B_SECRET=c d" app'`, `sh -c 'A_SECRET="…" env "B_SECRET=…" app'`],
   [`curl -H 'X-Token: a' -d '{"password":"b"}'`, `curl -H 'X-Token: …' -d '{"password":"…"}'`],
   ["app 'shop:p@ss@tcp(db)/shop' DSN=me:x@/shop", "app 'shop:…@tcp(db)/shop' DSN=me:…@/shop"],
+  ["sh -c 'export PGPASSWORD=${PGPASSWORD:-x}'", "sh -c 'export PGPASSWORD=${PGPASSWORD:-…}'"],
+  [String.raw`sh -c 'curl -d "{\"password\":\"x\"}"'`, String.raw`sh -c 'curl -d "{\"password\":\"…\"}"'`],
+  ['curl -H X-Auth-Token:x -d user[password]=y', 'curl -H X-Auth-Token:… -d user[password]=…'],
+  ["curl -H 'Authorization: Bearer x'", "curl -H 'Authorization: Bearer …'"],
+  [`psql -c "alter role a password 'x'"`, `psql -c "alter role a password '…'"`],
+  ['env DB_PASS=x API_KEY=y BYPASS=1 app', 'env DB_PASS=… API_KEY=… BYPASS=1 app'],
+  ["app 'me:x@(db:3306)/shop'", "app 'me:…@(db:3306)/shop'"],
   ['app amqp://me:x@h', 'app amqp://me@h'],
 ] as const)('%s is written as %s', ([line, written]) => {
   expect(hideSecrets(line)).toBe(written);
@@ -34,8 +41,14 @@ test.for(["PGPASSWORD='a b' app", "set -e\nPGPASSWORD='a b' app", `app --token "
 );
 
 test('output loses a distinctive secret anywhere, and keeps ordinary words and data', () => {
-  const hide = createSecretHider(['env', 'API_TOKEN=Tulip42', 'PGPASSWORD=test', 'TOKEN_TABLE=app_keys']);
-  expect(hide('Tulip42 failed the test of app_keys with token=5')).toBe(
-    '… failed the test of app_keys with token=5',
+  const hide = createSecretHider([
+    'env',
+    'API_TOKEN=Tulip42',
+    'A_SECRET=supersecret',
+    'PGPASSWORD=test',
+    'TOKEN_TABLE=app_keys',
+  ]);
+  expect(hide('Tulip42 supersecret failed the test of app_keys with token=5')).toBe(
+    '… … failed the test of app_keys with token=5',
   );
 });

@@ -57,7 +57,7 @@ export class AcceptedFile {
     path: string,
     section: AcceptedSection,
     words: AcceptedWords,
-    hide: (text: string) => string = String,
+    hide = (text: string): string => text,
     yaml?: UserYaml,
   ) {
     this.#command = command;
@@ -149,7 +149,7 @@ export class AcceptedFile {
     const name = `The new content of ${this.#path}`;
     if (bytes.length > inputLimits.accepted.bytes) throw tooLarge(name, inputLimits.accepted);
     const yaml = parseUserYaml(this.#command, name, decodeUserText(bytes, name), inputLimits.accepted);
-    return new AcceptedFile(this.#command, name, this.#section, this.#words, String, yaml);
+    return new AcceptedFile(this.#command, name, this.#section, this.#words, undefined, yaml);
   }
 
   /** Files of earlier releases have commands with their secrets. The entries lack them, and so does the next `write`. */

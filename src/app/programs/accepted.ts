@@ -9,7 +9,6 @@ import { hidePasswords } from '../../lib/url-password.ts';
 import { hideSecrets } from '../../lib/command-secrets.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
 import type { ProgramHost } from './host.ts';
-import { createProgramHider, type SecretOptions } from './program-secrets.ts';
 
 export type { AcceptedResult };
 
@@ -42,10 +41,10 @@ export function locateAccepted(
 
 /** Throws `usage`, so call it before the cluster starts. */
 export async function openAccepted(
-  host: Pick<ProgramHost, 'optionsFile' | 'typed'>,
+  host: Pick<ProgramHost, 'optionsFile' | 'hideSecrets'>,
   section: AcceptedSection,
   command: readonly string[],
-  options: AcceptOptions & SecretOptions,
+  options: AcceptOptions,
   allowed: AcceptedWords,
 ): Promise<AcceptedResults> {
   const { accept, accepted } = options;
@@ -59,7 +58,7 @@ export async function openAccepted(
   else if (!existsSync(path))
     throw usageError(owner, `--accepted names ${path}, but there is no such file. --accept makes it.`);
   const { AcceptedFile } = await import('./accepted-file.ts');
-  const hide = createProgramHider(host, command, options);
+  const hide = host.hideSecrets;
   const clean = (result: AcceptedResult): AcceptedResult => hideInResult(result, hide);
   const readFile = () => new AcceptedFile(owner, path, section, allowed, hide);
   // The parsed YAML is many times larger than its entries, so only these stay in memory.

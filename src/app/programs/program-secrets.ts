@@ -2,7 +2,7 @@ import { createSecretHider } from '../../lib/command-secrets.ts';
 import type { ProgramHost } from './host.ts';
 
 /** The options that may have a secret from replab.yaml, which the typed words lack. */
-export interface SecretOptions {
+interface SecretOptions {
   readonly setup?: string | null;
   readonly serve?: string | null;
   readonly env?: readonly { readonly name: string; readonly constant?: string; readonly isKept?: true }[];

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { createSecretHider } from '../../../src/lib/command-secrets.ts';
 import { openAccepted } from '../../../src/app/programs/accepted.ts';
 import { tempDir } from '../../support/until.ts';
 
@@ -15,7 +16,7 @@ const twice = (statement: string, ...places: string[]) => ({
 function open(text: string | null, command = ['app'], dir = tempDir()) {
   if (text !== null) writeFileSync(join(dir, 'replab.accepted.yaml'), text);
   return openAccepted(
-    { optionsFile: join(dir, 'replab.yaml') },
+    { optionsFile: join(dir, 'replab.yaml'), hideSecrets: createSecretHider(command) },
     'sweep',
     command,
     { accept: true, accepted: null },

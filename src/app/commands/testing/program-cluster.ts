@@ -64,6 +64,7 @@ export async function hostProgram(
     ...program,
     stores,
     cluster,
+    hideSecrets,
     givesNodeAddresses: options.env.some(namesNodes),
     isChecked: (name) => isChecked(options, name),
     start: (name, prepare, stop) =>

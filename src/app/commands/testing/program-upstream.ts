@@ -1,5 +1,6 @@
 /** `drill --upstream` starts no cluster. It gives the program the address of a proxy before a server of the user. */
 import { tmpdir } from 'node:os';
+import { createProgramHider } from '../../programs/program-secrets.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { reservePorts } from '../../../cluster/servers/process/reserve-ports.ts';
@@ -48,6 +49,7 @@ export async function hostUpstream(
     cluster,
     stores: [upstreamStore],
     upstream: address,
+    hideSecrets: createProgramHider(context, program.command, options),
     givesNodeAddresses: false,
     isChecked: (name) => isChecked(options, name) && !ignored.includes(name),
     start: (name) => openUpstream(context, name, address, named),

@@ -35,9 +35,10 @@ export interface LabEnding {
 
 const maxOutputLetters = 4000;
 
-/** Hides the secrets of a line with settings, or with a URL of the user's own. Other lines have only data. */
+/** Hides the secrets of a line with settings, a program, or a URL of the user's own. Other lines have only data. */
 function hideSecretsOf(line: string, text = line): string {
-  return /\s--(?:env|config)\b|^\W*(?:replab )?(?:sink|attach) /.test(line) ? hideSecrets(line, text) : text;
+  const hasSecrets = /\s--(?:env|config|program|setup)\b|^\W*(?:replab )?(?:sink|attach) /.test(line);
+  return hasSecrets ? hideSecrets(line, text) : text;
 }
 
 function hideSecretsInPart(part: LabPart): LabPart {
@@ -65,7 +66,9 @@ export class LabTranscript {
   addCommand(ended: LabStep): LabStep {
     const step = { ...ended, text: hideSecretsOf(ended.text), said: hideSecretsOf(ended.text, ended.said) };
     const toMs = Date.now() + 1;
-    this.#commands.set(step.line, { step, during: { fromMs: toMs - step.ms - 2, toMs } });
+    // `url` and `env` print the cluster's password, which the reader needs, but the page does not.
+    const said = /^(?:url|env)\b/.test(step.text) ? hideSecrets(step.said) : step.said;
+    this.#commands.set(step.line, { step: { ...step, said }, during: { fromMs: toMs - step.ms - 2, toMs } });
     return step;
   }
 

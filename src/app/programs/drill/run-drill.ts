@@ -12,7 +12,6 @@ import { availableParallelism } from 'node:os';
 import { whyNoPacketLoss } from '../../../cluster/os/packet-loss.ts';
 import { dropFolder } from '../../../lib/shell-words.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
-import { createProgramHider } from '../program-secrets.ts';
 import { formatAgain } from '../again-line.ts';
 import type { ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
@@ -40,7 +39,6 @@ type ReportedRun = DrillReport['runs'][number];
 
 /** What the output of a drill needs beside its report. */
 interface DrillEnd {
-  readonly hideSecrets: (text: string) => string;
   readonly serve: string;
   readonly leftUp: DrillStores | null;
   readonly mayAddJobs: boolean;
@@ -129,8 +127,7 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
     };
     // Clusters cannot share a `--port`, and `--upstream` has only one database.
     const mayAddJobs = options.jobs === 1 && options.port === null && upstream === undefined;
-    const hideSecrets = createProgramHider(host, probe, options);
-    return await publishDrill(host, series, report, { serve, leftUp, mayAddJobs, hideSecrets });
+    return await publishDrill(host, series, report, { serve, leftUp, mayAddJobs });
   } finally {
     await series.end();
   }
@@ -218,11 +215,11 @@ async function publishDrill(
   host: DrillHost,
   series: Series<DrillStores>,
   report: DrillReport,
-  { serve, leftUp, mayAddJobs, hideSecrets }: DrillEnd,
+  { serve, leftUp, mayAddJobs }: DrillEnd,
 ): Promise<ProgramResult> {
   const { upstream } = host;
   const main = leftUp ?? series.clusters[0]!;
-  const forFiles = hideInJson(report, (text) => hideSecrets(series.hidePasswords(text)));
+  const forFiles = hideInJson(report, (text) => host.hideSecrets(series.hidePasswords(text)));
   const pages = await series.writeFiles(
     main,
     () => formatDrillJunit(forFiles),

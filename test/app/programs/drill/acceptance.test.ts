@@ -10,11 +10,16 @@ const entry = (scenario: string, result: string, more = 'engine: postgres') =>
 
 function open(entries: readonly string[], stores = ['postgres']) {
   writeFileSync(accepted, `version: 1\ndrill:\n${entries.join('')}`);
-  return DrillAcceptor.open({ stores, isChecked: (check) => check === 'busy-loop' }, 'app', ['probe'], {
-    accept: true,
-    accepted,
-    count: null,
-  });
+  return DrillAcceptor.open(
+    { stores, hideSecrets: String, isChecked: (check) => check === 'busy-loop' },
+    'app',
+    ['probe'],
+    {
+      accept: true,
+      accepted,
+      count: null,
+    },
+  );
 }
 
 test.for([

@@ -81,6 +81,7 @@ async function drill(
     command: ['probe'],
     signal: new AbortController().signal,
     takeSignals: () => () => {},
+    hideSecrets: String,
     isChecked: (name: string) => setting.checks?.includes(name) === true,
     typed: setting.typed && { options: setting.typed, calledAs: () => 'replab' },
     show() {},
