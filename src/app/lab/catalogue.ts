@@ -142,7 +142,8 @@ export interface Opened {
  * that show none come last. The labs that come with replab have the order of the course.
  */
 export function openAll(dir: string, names = labNames(dir)): Opened {
-  const { labs, faulty } = openEach(names, (name) => readFrom(findLabFile(dir, name), name, dirname(name)));
+  const open = (name: string): Lab => readFrom(findLabFile(dir, name), name, dirname(name));
+  const { labs, faulty } = openEach(names, open, (name) => name);
   const inOrder = labs.toSorted(
     (a, b) =>
       (findLabNumber(a) ?? 0) - (findLabNumber(b) ?? 0) ||
@@ -166,14 +167,18 @@ export function openNamed(): Opened {
 }
 
 /** Opens all valid labs: a faulty file does not stop the others. Throws errors that are not about a file. */
-export function openEach(names: readonly string[], open: (name: string) => Lab): Opened {
+export function openEach(
+  names: readonly string[],
+  open: (name: string) => Lab,
+  nameFaulty = (name: string): string => basename(name).replace(/\.md$/i, ''),
+): Opened {
   const labs: Lab[] = [];
   const faulty: FaultyLab[] = [];
   for (const name of names) {
     try {
       labs.push(open(name));
     } catch (error) {
-      faulty.push(faultyLab(basename(name).replace(/\.md$/i, ''), error));
+      faulty.push(faultyLab(nameFaulty(name), error));
     }
   }
   return { labs, faulty };

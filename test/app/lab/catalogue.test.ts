@@ -82,19 +82,54 @@ describe('the catalogue', () => {
     expect(() => openAsked(null, [folder([])])).toThrow('No file in it ends in .md or .replab');
   });
 
-  test('a folder has its scripts at every depth, but no hidden ones, packages or variants', () => {
+  test('a folder has its scripts at every depth, but no hidden ones, packages, variants or documents', () => {
     const dir = tempDir();
-    const running = ['a.md', 'engines/own.replab', 'x/a.md', 'x/y/z.replab'];
+    const running = ['a.md', 'engines/own.replab', 'x/a.md', 'x/engines/a.md', 'x/y/z.replab'];
     const others = ['._a.md', '.git/b.md', 'x/.#c.replab', 'x/node_modules/d/e.md', 'engines/a.md'];
     for (const file of [...running, ...others]) {
       mkdirSync(dirname(join(dir, file)), { recursive: true });
       writeFileSync(join(dir, file), 'up');
     }
+    writeFileSync(join(dir, 'engines/a.md'), '---\nengines: [redis]\n---\nup');
+    writeFileSync(join(dir, 'x/NOTES.md'), 'The fixtures come from production.');
     symlinkSync(dir, join(dir, 'x/loop'));
     const { labs } = openAsked(null, [dir]);
-    expect(labs.map(({ name }) => name)).toEqual(['a', 'engines/own.replab', 'x/a', 'x/y/z.replab']);
+    expect(labs.map(({ name }) => name)).toEqual([
+      'a',
+      'engines/own.replab',
+      'x/a',
+      'x/engines/a',
+      'x/y/z.replab',
+    ]);
     expect(findLabOn(labs[0], 'redis').file).toBe(join(dir, 'engines/a.md'));
   });
+
+  test.for([
+    ['plaintext', 'get x', true],
+    ['console', '$ heal && diff', true],
+    ['console', '$ kill n1; heal', true],
+    ['fish', 'get x | grep 2', true],
+    ['sql', 'UPDATE a\nSET balance = 5\nset b = 1', false],
+    ['sql', 'status text', false],
+    ['python', 'log = []', false],
+    ['go', 'log []Entry', false],
+    ['http', 'GET /users/1 HTTP/1.1', false],
+    ['redis', 'SET x 1\nGET x', false],
+    ['text', '```\n1. Crash it:\n\n       kill n2\n```text', true],
+    ['text', '```\n1. `kill n2`\n```text', true],
+    ['text', '```\nWe then\nkill n2 and wait\n```text', false],
+  ] as const)(
+    'in a block of %s, %j is a command that would not run: %s',
+    async ([language, text, isCommand]) => {
+      const file = join(tempDir(), 'a.md');
+      writeFileSync(file, `\`\`\`replab\nup\n\`\`\`\n\`\`\`${language}\n${text}\n\`\`\``);
+      const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+      const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
+      expect(faulty.map(({ error }) => error.message)).toEqual(
+        isCommand ? [expect.stringContaining('only text')] : [],
+      );
+    },
+  );
 
   test('the advice for typographic quotes keeps the plain ones inside them', async () => {
     const file = join(tempDir(), 'a.replab');
@@ -105,15 +140,17 @@ describe('the catalogue', () => {
   });
 
   test('each lab that a folder leaves out is named, and --dir takes no scripts', () => {
-    const dir = folder(['a.md', 'a.md~', 'b.replab', 'c.relab']);
+    const dir = folder(['a.md', 'a.md~', 'b.replab', 'c.sh']);
     writeFileSync(join(dir, 'readme.md'), 'These are the tests.');
     mkdirSync(join(dir, 'deep'));
     writeFileSync(join(dir, 'deep/d.md'), 'Start it:\n\n```sh\nreplab up\n```');
     const listLeftOut = (names: readonly string[]) =>
       noteSkippedFiles(dir, names).map((note) => /([^/]+) is left out/.exec(note)[1]);
-    expect(listLeftOut(suiteNames(dir))).toEqual(['c.relab']);
-    expect(listLeftOut(labNames(dir))).toEqual(['b.replab', 'c.relab', 'd.md']);
+    expect(listLeftOut(suiteNames(dir))).toEqual(['c.sh']);
+    expect(listLeftOut(labNames(dir))).toEqual(['b.replab', 'c.sh', 'd.md']);
     expect(labNames(dir)).toEqual(['a']);
+    writeFileSync(join(dir, 'e.md.txt'), 'up');
+    expect(() => listLeftOut(suiteNames(dir))).toThrow('e.md.txt would be left out');
   });
 
   test('all mistakes of a file are reported at once, also those of its command lines', async () => {

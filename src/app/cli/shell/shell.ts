@@ -4,7 +4,8 @@ import type { ShellResult } from '../../commands/command.ts';
 import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';
-import { findObstacle } from '../../commands/shared/obstacle.ts';
+import { isDiskFull } from '../../commands/shared/obstacle.ts';
+import { verdictOfExit } from '../../lab/verdict.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';
 import { type Output, printError } from '../output.ts';
@@ -123,10 +124,9 @@ async function runNegated(words: readonly string[], options: ShellOptions): Prom
   const onDocument = (result: object): void => void (document = result);
   const code = await runWords(words, { ...options, host: { ...options.host, onDocument } });
 
-  const provesNothing =
-    code === exitCodes.internal || code === exitCodes.inconclusive || isInterruption(code);
-  if (provesNothing || findObstacle(code, document, true) !== null) return code;
-  return code === exitCodes.ok ? exitCodes.violated : exitCodes.ok;
+  const verdict = verdictOfExit(code, true, document);
+  if (verdict === 'failed') return exitCodes.violated;
+  return verdict === 'passed' && !isInterruption(code) && !isDiskFull(stateRoot()) ? exitCodes.ok : code;
 }
 
 /** The first Ctrl-C lets the command clean up, the second does not wait for it. */

@@ -1,11 +1,11 @@
-import { errorFromWire, usageError } from '../../../cluster/control/errors/errors.ts';
+import { errorFromWire, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { tooDeep } from '../../../cluster/user-files/read.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
-import { isMachineError, type Ending } from '../shared/obstacle.ts';
+import { isDiskFull, isMachineError, type Ending } from '../shared/obstacle.ts';
 import { withCompletion, required, UsageError, verbatim } from '../params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
@@ -43,7 +43,7 @@ export const expectExitCommand = defineCommand({
       throw tooDeep('expect-exit', { what: 'A command', depth });
     const invoked = await context.invoke(command);
     context.signal.throwIfAborted();
-    rethrowMachineError(invoked);
+    rethrowMachineError(invoked, context.root);
     const held = codes.includes(invoked.exit);
     return {
       kind: 'document',
@@ -67,9 +67,10 @@ export const expectExitCommand = defineCommand({
 });
 
 /** A full disk exits with 8, as a rejected write does. But the command was not tried, so it cannot meet an expectation. */
-function rethrowMachineError({ document }: Invoked): void {
+function rethrowMachineError({ exit, document }: Invoked, root: string): void {
   const { error } = (document ?? {}) as Ending;
   if (error !== undefined && isMachineError(error)) throw errorFromWire(error.code, error.facts);
+  if (exit !== exitCodes.ok && isDiskFull(root)) throw new ReplabError('disk-full', { path: root });
 }
 
 function outputIn(style: Style, invoked: Invoked): Pick<Invoked, 'out' | 'err'> {

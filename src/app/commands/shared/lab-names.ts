@@ -47,9 +47,13 @@ export function suiteNames(dir: string): readonly string[] {
   const names = new Set<string>();
   for (const folder of listFolders(dir)) {
     for (const name of labAndScriptNames(join(dir, folder))) {
-      // `engines/a.md` is a variant of `a.md`, and runs in its place.
-      const isVariant = basename(folder) === versionsFolder && names.has(join(dirname(folder), name));
-      if (!isVariant) names.add(join(folder, name));
+      const file = findLabFile(join(dir, folder), name);
+      // `engines/a.md` is a variant of `a.md` if it names its engines, and runs in its place.
+      const hasOriginal = basename(folder) === versionsFolder && names.has(join(dirname(folder), name));
+      const isVariant = hasOriginal && /^engines:/m.test(peekText(file));
+      // Subfolders often have documents, such as `fixtures/NOTES.md`.
+      const isDocument = folder !== '.' && !isScriptName(name) && !hasCommand(file);
+      if (!isVariant && !isDocument) names.add(join(folder, name));
     }
   }
   return [...names].toSorted();
@@ -101,6 +105,14 @@ export function isLab(path: string): boolean {
 /** Also true for a file with an `up` on any line, such as a guide. For warnings, where a missed lab is the worse error. */
 export function mayBeLab(path: string): boolean {
   return isLab(path) || upLine.test(peekText(path));
+}
+
+/** Whether a Markdown file has any sign of a script, also of a faulty one. */
+function hasCommand(path: string): boolean {
+  return (
+    mayBeLab(path) ||
+    /^[\s>$!]*(replab +)?(up\b.* --|expect(-exit)? +['"‘\d])|^\W*(```|~~~) *replab/im.test(peekText(path))
+  );
 }
 
 const upLine = /^(\$ +)?(replab +)?up( +[-#]|\s*$)/m;

@@ -2,13 +2,15 @@
  * Tells a command that was tried and failed from one that never got so far. A script that expects a failure must accept only
  * the first kind, although exit codes do not separate them:
  *
- *     ! put x 1 --at n2     exit 8, n2 is a follower     no obstacle: the cluster has refused the write
+ *     ! put x 1 --at n2     exit 8, n2 is a follower     tried: the cluster has refused the write
  *     ! put x 1 --at n22    exit 4, there is no n22      `mistake`
  *     ! put x 1 --at n2     exit 8, the disk is full     `machine`
  */
+import { statfsSync } from 'node:fs';
 import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Facts } from '../../../cluster/control/message.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 export type Obstacle = 'mistake' | 'machine';
 
@@ -29,7 +31,7 @@ const machineErrors: ReadonlySet<ErrorCode> = new Set([
   ...(['not-ready', 'supervisor-gone', 'unresponsive', 'wrong-token', 'bad-message', 'load-lost'] as const),
 ]);
 
-/** What these errors miss may exist at another time, so they are no typos: `kill leader` while there is no leader. */
+/** Errors with exit code 4 that are no typos: `kill leader` finds no leader now, but would at another time. */
 const absentNow: ReadonlySet<ErrorCode | undefined> = new Set([
   'selector-empty',
   'no-such-document',
@@ -40,7 +42,12 @@ const untriedErrors: ReadonlySet<ErrorCode | undefined> = new Set([
   'selector-empty',
   'unsupported',
   'bad-quorum',
+  'cluster-exists',
 ] as const);
+
+/** How SQLite, PostgreSQL and MySQL refuse a statement with a wrong word or an unknown name. */
+const sqlTypo =
+  /syntax error|SQL syntax|no such (table|column|function)|has no column|does(n't| not) exist|Unknown column/;
 
 export function isMachineError({
   code,
@@ -55,6 +62,15 @@ export function isMachineError({
   );
 }
 
+/** A write that fails for lack of space may leave a little of it free. */
+const fullDiskBytes = 1024 * 1024;
+
+/** On a full disk, nodes refuse writes or crash, and their errors look like those of an injected fault. False if `dir` is gone. */
+export function isDiskFull(dir: string): boolean {
+  const disk = tryOr(() => statfsSync(dir), null);
+  return disk !== null && disk.bavail * disk.bsize < fullDiskBytes;
+}
+
 /** Null if the command was tried, whatever its result. `negated`: it stands after `!`. */
 export function findObstacle(exit: number, ending: Ending | null, negated: boolean): Obstacle | null {
   if (exit === exitCodes.ok) return null;
@@ -67,6 +83,6 @@ export function findObstacle(exit: number, ending: Ending | null, negated: boole
   if (exit === exitCodes.usage) return 'mistake';
   if (exit === exitCodes.notFound && !absentNow.has(error?.code)) return 'mistake';
 
-  const isSqlTypo = error?.code === 'sql-error' && /syntax error|SQL syntax/.test(error.what);
+  const isSqlTypo = error?.code === 'sql-error' && sqlTypo.test(error.what);
   return negated && (isSqlTypo || untriedErrors.has(error?.code)) ? 'mistake' : null;
 }

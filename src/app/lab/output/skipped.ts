@@ -1,10 +1,12 @@
-/** Notes about input that looks like a lab, a part of one or an answer, and that replab leaves out. */
+/** Notes and refusals for input that looks like a lab, a part of one or an answer, and that replab would leave out. */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { within } from '../../../cluster/os/poll.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import {
   findLabFile,
+  isLab,
   isScriptName,
   listFolders,
   mayBeLab,
@@ -13,11 +15,11 @@ import {
 } from '../../commands/shared/lab-names.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
 import { blocksOf, type Lab } from '../lab.ts';
-import { commandInTextAdvice, findCommandsInText } from '../parse/commands-in-text.ts';
+import { adviseOnCommandInText, findCommandsInText } from '../parse/commands-in-text.ts';
 
 /**
- * Notes the labs in and below a folder that are not among `names`: `failover.sh`, and `quorum.md.txt`, which is how Notepad
- * saves `quorum.md`.
+ * Notes the labs in and below a folder that are not among `names`, such as `failover.sh`. Throws `usage` for one that only has
+ * a wrong extension, such as `quorum.md.txt`, which is how Notepad saves `quorum.md`: the suite would pass without it.
  */
 export function noteSkippedFiles(dir: string, names: readonly string[]): readonly string[] {
   const read = new Set(names.map((name) => findLabFile(dir, name)));
@@ -32,12 +34,22 @@ export function noteSkippedFiles(dir: string, names: readonly string[]): readonl
     const why = isOfSuite
       ? '--dir takes only the .md files of the folder itself. `replab lab run FOLDER` runs scripts and subfolders too.'
       : 'each lab needs a name of its own that ends in .md or .replab.';
+    if (!isOfSuite && hasExtensionSlip(path))
+      throw usageError(
+        'lab',
+        `${path} would be left out: ${why} If it is a draft, begin its name with a dot.`,
+      );
     notes.push(`${path} is left out: ${why}`);
   }
   return notes;
 }
 
 const backupOrReadme = /^\.|^README|~$|\.(bak|orig)$/;
+
+/** A shell script may be a test that something else runs. */
+function hasExtensionSlip(path: string): boolean {
+  return /\.(?!(?:ba|z)?sh$)\w+$/i.test(basename(path)) && isLab(path);
+}
 
 function hasLabs(dir: string): boolean {
   return tryOr(() => suiteNames(dir), []).some((name) => mayBeLab(findLabFile(dir, name)));
@@ -50,9 +62,10 @@ export function noteHiddenFolder(word: string): readonly string[] {
 
 export function noteSkippedParts(lab: Lab): readonly string[] {
   const marks = lab.markFlaws.map(({ line, why }) => `${lab.file}:${line}: ${why}`);
-  // A lab with commands is refused for such a line. One of only questions and tasks may ask about a command.
+  // A quiz runs no check that could be missed, so a command in its text gets a warning instead of a refusal.
   const inText = blocksOf(lab).length === 0 ? findCommandsInText(lab.sections) : [];
-  return [...marks, ...inText.map((line) => `${lab.file}:${line}: ${commandInTextAdvice}`)];
+  const sure = inText.filter(({ doubtfulWords }) => doubtfulWords === undefined);
+  return [...marks, ...sure.map((found) => `${lab.file}:${found.line}: ${adviseOnCommandInText(found)}`)];
 }
 
 /** A program that answers line by line may keep its pipe open, so only lines that arrive within this time count. */

@@ -9,6 +9,7 @@ import { MistakeList } from './mistake.ts';
 import { findClusterName, findFirstCluster } from '../run/named-clusters.ts';
 import { findExpressionMistake } from './lab-syntax.ts';
 import { listExpressionWords } from './saved-names.ts';
+import { adviseOnCommandInText, findCommandsInText } from './commands-in-text.ts';
 import { innerOf, lineRefusal } from './line-refusal.ts';
 
 /** Says why a command line is not valid; null if it is valid. */
@@ -53,6 +54,11 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
       (ofBlocks.has(command) ? (findFaultInOtherCluster(lab, command) ?? findBadExpectation(command)) : null);
     if (detail !== null) mistakes.add(command.line, detail + adviseOnOutput(lab, command));
   }
+
+  // `checkWhole` has refused the commands in the text that need no parser to be known.
+  for (const found of ofBlocks.size === 0 ? [] : findCommandsInText(lab.sections))
+    if (found.doubtfulWords !== undefined && (await lineFault(found.doubtfulWords)) === null)
+      mistakes.add(found.line, adviseOnCommandInText(found));
 }
 
 /** A block without a language counts as commands, but may be a sample of output. */

@@ -3,7 +3,7 @@
  * belongs could be read, so a rule keeps quiet if they have a mistake.
  */
 import { chaptersOf, listPlainExplanations, type LabPart, type Section } from '../lab.ts';
-import { commandInTextAdvice, findCommandsInText } from './commands-in-text.ts';
+import { adviseOnCommandInText, findCommandsInText } from './commands-in-text.ts';
 import type { MistakeList } from './mistake.ts';
 
 type BlockPart = Extract<LabPart, { kind: 'block' }>;
@@ -28,7 +28,8 @@ export function checkWhole(sections: readonly Section[], hasFront: boolean, mist
     mistakes.add(first.line, 'The first command of a lab is `up`: it runs on a cluster of its own.');
 
   if (first !== undefined)
-    for (const line of findCommandsInText(sections)) mistakes.add(line, commandInTextAdvice);
+    for (const found of findCommandsInText(sections))
+      if (found.doubtfulWords === undefined) mistakes.add(found.line, adviseOnCommandInText(found));
 
   if (!isAllRead) return;
   if (first === undefined) checkWithoutCommands(sections, hasFront, mistakes);

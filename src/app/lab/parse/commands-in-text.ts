@@ -7,17 +7,27 @@
  *        ```
  *     3. Then run `wait caught-up`.       a whole check in prose
  *
- * In a block that is not marked `text`, each line that begins with a command counts. In prose, the names of commands are
- * also ordinary words ("Start the cluster", "Wait for n2"), so a line counts only if it cannot be a sentence.
+ * The names of commands are also ordinary words ("Wait for n2"), and words of other languages (`log = []`). So a line of prose
+ * counts only if it cannot be a sentence. In a block that is not marked `text`, a line counts if it is a check or an `up`, if it follows
+ * a prompt or `replab`, or if replab would accept it as it stands.
  */
+import { quoteStart } from '../../../lib/controls.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
 import { conditions } from '../../../modes/conditions.ts';
 import { commandNames } from '../../commands/commands.ts';
 import { blocksOf, type Section } from '../lab.ts';
 import { lineRefusal } from './line-refusal.ts';
 
-export const commandInTextAdvice =
-  'This command is only text, and does not run. Put it in a ` ```replab ` block of a section of its own, outside lists and quotations. To only show it, use a ` ```text ` block.';
+export interface CommandInText {
+  readonly line: number;
+  readonly text: string;
+  /** The words of a line that may be code in another language. It is a command only if they are a valid command line. */
+  readonly doubtfulWords?: readonly string[];
+}
+
+export function adviseOnCommandInText({ text }: CommandInText): string {
+  return `The command in ${quoteStart(text)} is only text, and does not run. Put it in a \` \`\`\`replab \` block of a section of its own, outside lists and quotations. To only show it, use a \` \`\`\`text \` block, or reword the sentence.`;
+}
 
 /** The marks of quotations, list items and their boxes. */
 const lineMarks = /^(?:[\s>]|[-*+] |\d+[.)] |\[[ xX]\] )*/;
@@ -27,12 +37,13 @@ const programPrefix =
   /^(?:.*?[\s/\\])??replab(?:@\S+)? +(?:(?:-c|--cluster|--timeout|--seed) +\S+ +|-\S+ +)*/i;
 const promptPrefix = /^(?:\S*[$%>] +)?(?:! +)?/;
 
-/** `expect` with an expression in quotes, which no sentence has by chance. */
-const quotedExpect = /\bexpect +(?:--\S+ +\S+ +)*['"‘“](?=[^'"]*?(?:[=<>$]|\w\.\w))(?:.*['"’”])?/i;
+/** `expect` with an expression in quotes. A sentence may have `expect "x = 1"` by chance, so double quotes need a field or a function. */
+const quotedExpect =
+  /\bexpect +(?:--\S+ +\S+ +)*(?:['‘](?=[^'"]*?(?:[=<>$]|\w\.\w))|["“](?=[^'"]*?(?:\$\w|[a-z]\.[a-z]|\w\[)))(?:.*['"’”])?/i;
 
 /** The other checks, from their name to the end of the line. */
 const checkForms = [
-  String.raw`expect +(?:true|false|\S+ *[=<>!]=? *\S.*|\w+\.\w\S*)`,
+  String.raw`expect +(?:true|false|\S+ *[=<>!]=? *\S+(?: +(?:and|or) .*[=<>].*)?|\w+\.\w\S*)`,
   String.raw`expect-exit +\d.*`,
   String.raw`wait +(?:${Object.keys(conditions).join('|')})(?: +(?:n\d|@|leader|follower)\S*)*`,
   String.raw`check(?: +(?:manual|l\d+))?`,
@@ -40,52 +51,74 @@ const checkForms = [
 ];
 const wholeCheck = new RegExp(`^(?:${checkForms.join('|')})(?: +(?:--?[a-z]|#).*)?$`, 'i');
 
-/** The line of the first command in each paragraph, list or block that has one. */
-export function findCommandsInText(sections: readonly Section[]): readonly number[] {
+/** The first sure command of each paragraph, list or block, and the doubtful ones before it. */
+export function findCommandsInText(sections: readonly Section[]): readonly CommandInText[] {
   const running = blocksOf({ sections }).flatMap(({ commands }) => commands.map(({ text }) => text));
-  const lines: number[] = [];
+  const found: CommandInText[] = [];
   for (const { kind, heading, line, parts } of sections) {
-    if (kind === 'prose' && mentionsCheck(heading ?? '', running)) lines.push(line);
+    if (kind === 'prose' && mentionsCheck(heading ?? '', running)) found.push({ line, text: heading! });
     for (const part of parts) {
       if (part.kind !== 'text') continue;
       // The text of a task may show the commands that a student needs.
       if (kind === 'task' && !/(```|~~~) *replab\b/i.test(part.markdown)) continue;
-      const offset = findCommandOffset(part.markdown, running);
-      if (offset !== null) lines.push(part.line + offset);
+      found.push(...listCommands(part.markdown, part.line, running));
     }
   }
-  return lines;
+  return found;
 }
 
-/** Counts lines from 0. */
-function findCommandOffset(markdown: string, running: readonly string[]): number | null {
+function* listCommands(
+  markdown: string,
+  firstLine: number,
+  running: readonly string[],
+): Generator<CommandInText> {
   let block: { readonly fence: string; readonly isShown: boolean } | null = null;
   for (const [offset, marked] of markdown.split('\n').entries()) {
-    const line = marked.replace(lineMarks, '').trimEnd();
-    const [, fence, language] = /^(`{3,}|~{3,}) *([^\s`]*)[^`]*$/.exec(line) ?? [];
+    const text = marked.replace(lineMarks, '').trimEnd();
+    const here = { line: firstLine + offset, text };
+    const [, fence, language] = /^(`{3,}|~{3,}) *([^\s`]*)[^`]*$/.exec(text) ?? [];
     if (block === null) {
-      const opensParagraph = offset === 0 && line === marked.trim();
+      const opensParagraph = offset === 0 && text === marked.trim();
       if (fence !== undefined) block = { fence, isShown: language!.toLowerCase() === 'text' };
-      else if (isCommandInProse(line, opensParagraph) || mentionsCheck(line, running)) return offset;
+      else if (isCommandInProse(text, opensParagraph) || mentionsCheck(text, running)) return yield here;
+      else yield* findListedCommand(here);
     } else if (fence?.startsWith(block.fence) === true) {
       block = null;
-    } else if (!block.isShown && isCommandInBlock(line)) {
-      return offset;
+    } else if (!block.isShown && readCommand(text) !== null) {
+      if (readCommand(text) !== text || isCheck(text) || /^up( -|$)/.test(text)) return yield here;
+      const doubtfulWords = splitFirstCommand(text);
+      if (doubtfulWords !== null) yield { ...here, doubtfulWords };
     }
   }
-  return null;
 }
 
-function isCommandInBlock(line: string): boolean {
-  const command = readCommand(line);
-  if (command === null) return false;
-  // An operator shows another language: `SET x = 1;`, `start(n1)`.
-  return programPrefix.test(line) || isCheck(line) || splitWords(command).type !== 'operator';
+/** A line of prose such as `1. kill n2` may be a command if it names a node or an option, and has no mark of a sentence. */
+function findListedCommand(here: CommandInText): readonly CommandInText[] {
+  const bare = unwrapCode(here.text);
+  const looksLikeOne = readCommand(bare) === bare && / (?:n\d|@\w|--\w)/.test(bare) && !isSentence(bare);
+  const doubtfulWords = looksLikeOne ? splitFirstCommand(bare) : null;
+  return doubtfulWords === null ? [] : [{ ...here, doubtfulWords }];
+}
+
+function unwrapCode(line: string): string {
+  return line.replace(/^([`*_]+)([^`]*)\1\.?$/, '$2');
+}
+
+function isSentence(command: string): boolean {
+  const unquoted = command.replaceAll(/'[^']*'|"[^"]*"| #.*/g, '');
+  return /^[A-Z]|[,.:;?!]( |$)|[*`([]| (the|an|and|with|to|of|for|is|it|by)\b/.test(unquoted);
+}
+
+/** The words before `&&`, `|` or `;`. Null for a line that shows another language by its case or its syntax: `GET x`, `set x = 1`. */
+function splitFirstCommand(line: string): readonly string[] | null {
+  const split = splitWords(line.replace(/(?: &&| \|\|?|;) +\S.*/, ''));
+  if (split.type !== 'words' || /^[A-Z]| = |^\S+ \[/.test(line)) return null;
+  return split.words.map(({ text }) => text);
 }
 
 /** Whether the whole line is a command. A sentence may wrap before any word, so most commands count only on a first line. */
 function isCommandInProse(line: string, opensParagraph: boolean): boolean {
-  const bare = line.replace(/^([`*_]+)([^`]*)\1\.?$/, '$2');
+  const bare = unwrapCode(line);
   const command = readCommand(bare);
   if (command === null) return false;
 
@@ -95,23 +128,36 @@ function isCommandInProse(line: string, opensParagraph: boolean): boolean {
   // A sentence may have the word replab before the name of a command.
   if (programPrefix.test(bare) && !isCalled) return false;
 
-  const unquoted = command.replaceAll(/'[^']*'|"[^"]*"| #.*/g, '');
-  const isSentence = /^[A-Z]|[,.:;?!]( |$)|[*`([]| (the|an|and|with|to|of|for|is|it|by)\b/.test(unquoted);
-  return (opensParagraph || isCalled || /^[$%] /.test(before)) && !isSentence;
+  return (opensParagraph || isCalled || /^[$%] /.test(before)) && !isSentence(command);
 }
 
-/** Whether a sentence has a whole check in it. It may cite a check that the script runs, or only name one: `diff`. */
+/**
+ * Whether a sentence has a whole check in it. It may cite a check that the script runs, or explain a command other than `expect`:
+ * "`wait caught-up` blocks until …". So those count only after "run" or a colon, or at the end of a sentence.
+ */
 function mentionsCheck(line: string, running: readonly string[]): boolean {
-  const spans = line.match(/(?<=`)[^`]+(?=`)/g) ?? [];
-  const checks = spans.filter(isCheck).map((span) => readCommand(span)!);
-  const mentions = [...checks, ...(quotedExpect.exec(line.replaceAll(/`[^`]*`/g, '')) ?? [])];
-  return mentions.some((check) => check.includes(' ') && !running.some((text) => text.includes(check)));
+  const checks = [...line.matchAll(/(?<run>\brun |: )?`(?<span>[^`]+)`(?<end>\.? *$|\. )?/gi)]
+    .map(({ groups }) => groups!)
+    .filter(({ span }) => isCheck(span!))
+    .filter(
+      ({ run, span, end }) =>
+        run !== undefined || (span!.includes(' ') && (end !== undefined || /\bexpect/.test(span!))),
+    )
+    .map(({ span }) => readCommand(span!)!);
+
+  // Outside of code, a check may be a clause or a cell of a table: "Step 3: wait caught-up".
+  const prose = line.replaceAll(/`[^`]*`/g, '…');
+  const clauses = prose.split(/[:,] +|\|/).map((clause) => clause.trim());
+  const plain = clauses.filter((clause) => /^(?:wait|diff|check) /.test(clause) && isCheck(clause));
+  const mentions = [...checks, ...plain, ...(quotedExpect.exec(prose) ?? [])];
+  return mentions.some((check) => !running.some((text) => text.includes(check)));
 }
 
 /** `! put x 1` is a check too. */
 function isCheck(line: string): boolean {
   const command = readCommand(line);
-  if (command === null) return false;
+  // `Check` or `Diff` alone is a word, as in a list of steps.
+  if (command === null || /^[A-Z]\w*$/.test(line)) return false;
   return /^(?:[$%] +)?! /.test(line) || wholeCheck.test(command) || quotedExpect.exec(command)?.index === 0;
 }
 

@@ -34,8 +34,10 @@ export class FaultWatch {
   readonly #effective = new Set<string>();
   /** The links that were broken before the latest command. */
   #brokenLinks: readonly LinkView[] = [];
+  /** The nodes that did not run before the latest command. */
+  #stoppedNodes: ReadonlySet<string> = new Set();
   /** The node at which the latest command has written. `any`: it does not say. Null: it was no write. */
-  #writtenAt: string | null = null;
+  #lastWriter: string | null = null;
   #hasBackgroundLoad = false;
 
   /** Whether `recordSnapshot` has to be called before each command. */
@@ -74,14 +76,16 @@ export class FaultWatch {
   #recordRequest(words: readonly string[], result: Ending & { readonly node?: string }): void {
     const { error } = result.document ?? result;
     if (error !== undefined && unreachedError.test(error.code)) {
-      const ends = this.#brokenLinks.filter(({ from, to }) =>
-        [from, to].includes(String(error.facts['node'])),
-      );
-      for (const link of ends) this.#credit(link);
+      // A link to a node that is down or paused is not what has stopped the request.
+      for (const link of this.#brokenLinks) {
+        const ends = [link.from, link.to];
+        if (ends.includes(String(error.facts['node'])) && !ends.some((end) => this.#stoppedNodes.has(end)))
+          this.#credit(link);
+      }
     }
 
     const isWrite = writeCommands.includes(words[0]!) && error === undefined;
-    this.#writtenAt = this.#hasBackgroundLoad ? 'any' : isWrite ? (result.node ?? 'any') : null;
+    this.#lastWriter = this.#hasBackgroundLoad ? 'any' : isWrite ? (result.node ?? 'any') : null;
     if (words[0] === 'load' && words[1] === 'stop') this.#hasBackgroundLoad = false;
     if (words[0] === 'load' && words.includes('--background')) this.#hasBackgroundLoad = true;
   }
@@ -91,19 +95,20 @@ export class FaultWatch {
     if (snapshot !== null) {
       for (const fault of snapshot.faults) this.#recordHits(fault);
       for (const link of this.#brokenLinks)
-        if (this.#hasKeptWrite(link, snapshot) || hasKeptLeader(link, snapshot)) this.#credit(link);
+        if (this.#hasBlockedWrite(link, snapshot) || hidesNewLeader(link, snapshot)) this.#credit(link);
     }
     this.#brokenLinks = snapshot?.links.filter(({ state }) => state === 'held' || state === 'reset') ?? [];
-    this.#writtenAt = null;
+    this.#stoppedNodes = new Set(snapshot?.nodes.flatMap(({ id, state }) => (state === 'running' ? [] : id)));
+    this.#lastWriter = null;
   }
 
-  #hasKeptWrite(link: LinkView, snapshot: Snapshot): boolean {
-    if (link.state !== 'reset' || this.#writtenAt === null) return false;
+  #hasBlockedWrite(link: LinkView, snapshot: Snapshot): boolean {
+    if (link.state !== 'reset' || this.#lastWriter === null) return false;
     // The node may have caught up if the fault has expired during the command.
     const hasEnded = !snapshot.faults.some(({ id }) => link.faults.includes(id));
     return listWriterPeers(link, snapshot).some(
       ([writer, peer]) =>
-        [writer.id, 'any'].includes(this.#writtenAt!) &&
+        [writer.id, 'any'].includes(this.#lastWriter!) &&
         (hasEnded || peer.replicas.some(({ behind }) => behind !== 0)),
     );
   }
@@ -138,7 +143,7 @@ export class FaultWatch {
 }
 
 /** Whether one end of the link leads an epoch that the other end does not know. Other modes have no epochs. */
-function hasKeptLeader(link: LinkView, snapshot: Snapshot): boolean {
+function hidesNewLeader(link: LinkView, snapshot: Snapshot): boolean {
   const epochsOf = ({ replicas }: NodeView): string =>
     replicas
       .map((replica) => (replica as { readonly epoch?: { readonly text: string } | null }).epoch?.text)

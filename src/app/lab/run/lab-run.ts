@@ -10,7 +10,7 @@ import { readSaved } from '../../../cluster/state/saved-results.ts';
 import { clusterDir, makePrivateDir, removeTree } from '../../../cluster/state/state-dir.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { Elsewhere, Invoked } from '../../commands/command.ts';
-import type { Ending } from '../../commands/shared/obstacle.ts';
+import { isDiskFull } from '../../commands/shared/obstacle.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
 import { fieldsInWord, listCheckedFields } from '../parse/saved-names.ts';
@@ -99,8 +99,6 @@ export interface JudgedQuestion {
 }
 
 const unexpectedSuccess = 'The command succeeded, but `!` expects it to fail.';
-const untriedFailure =
-  '`!` expects an operation that is tried and fails. For this error, use `expect-exit CODE`.';
 const fullDisk = "The disk of replab's state directory is full, so this result proves nothing.";
 
 /** Runs one lab on its own cluster, which `close` takes down. */
@@ -180,15 +178,15 @@ export class LabRun {
     const verdict = isThin(document) ? 'inconclusive' : verdictOfExit(exit, negated, document);
     if (verdict === 'interrupted' || verdict === 'not-run') return { verdict };
 
-    // On a full disk, nodes refuse writes or crash, and their errors look like those of an injected fault.
-    const ending: Ending | null = document;
-    const hasFailed = exit !== exitCodes.ok || (ending?.seen ?? 0) !== 0;
-    if (hasFailed && verdict !== 'mistake' && this.runDir.isDiskFull())
+    if (exit !== exitCodes.ok && verdict !== 'mistake' && isDiskFull(this.runDir.dir))
       return { verdict: 'not-run', remark: fullDisk };
 
     if (negated && verdict === 'failed') return { verdict, remark: unexpectedSuccess };
     if (negated && verdict === 'mistake' && exit !== exitCodes.usage)
-      return { verdict, remark: untriedFailure };
+      return {
+        verdict,
+        remark: `\`!\` expects an operation that is tried and fails. If you mean this error, write \`expect-exit ${exit}\`.`,
+      };
     return { verdict };
   }
 

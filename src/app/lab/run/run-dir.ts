@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, renameSync, statfsSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { labClusterName, labRunsDir, stateOfRun } from '../../../cluster/state/lab-cluster.ts';
 import { labRunRecord } from '../../../cluster/state/lab-dirs.ts';
@@ -7,7 +7,6 @@ import { identify, type ProcessIdentity } from '../../../cluster/os/process-iden
 import { stateFileError } from '../../../cluster/control/errors/errors.ts';
 import { listClusters, makePrivateDir, paths, removeTree } from '../../../cluster/state/state-dir.ts';
 import { copyRecording } from '../../../cluster/recording/read-recording.ts';
-import { tryOr } from '../../../lib/try-or.ts';
 import type { Lab } from '../lab.ts';
 
 /** The folder of a run. It contains the state directory of its cluster, and later the artifacts. */
@@ -26,11 +25,7 @@ export interface RunDir {
   /** Marks the run as over, so that other runs do not remove its folder. */
   keep(): void;
   remove(): void;
-  isDiskFull(): boolean;
 }
-
-/** A write that fails for lack of space may leave a little of it free. */
-const fullDiskBytes = 1024 * 1024;
 
 /** Throws `state-unwritable`, `disk-full`. */
 export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string, unknown>>): RunDir {
@@ -66,11 +61,6 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
     clusters,
     root: state,
     write: (file, text) => write(dir, file, text),
-    isDiskFull() {
-      // The folder may be gone, which the commands of the run report.
-      const disk = tryOr(() => statfsSync(dir), null);
-      return disk !== null && disk.bavail * disk.bsize < fullDiskBytes;
-    },
     collect(to = dir) {
       for (const one of clusters())
         copyCluster(join(state, one), one === cluster ? to : join(to, 'clusters', one));

@@ -89,6 +89,15 @@ describe('verdicts', () => {
     expect(verdictOfExit(1, false, { seen: exit, document })).toBe(bare);
   });
 
+  test.for([
+    ['SQLite: UNIQUE constraint failed: users.a.', 'passed'],
+    ['SQLite: near "selct": syntax error.', 'mistake'],
+    ['SQLite: no such table: usres.', 'mistake'],
+    ['PostgreSQL: relation "usres" does not exist.', 'mistake'],
+  ] as const)('behind !, the SQL error %s is %s', ([what, verdict]) => {
+    expect(verdictOfExit(8, true, { error: { code: 'sql-error', what, facts: {} } })).toBe(verdict);
+  });
+
   test('have the exit codes of the command line', () => {
     expect(exitOf).toMatchObject({ passed: 0, failed: 1, inconclusive: 2, mistake: 3, broken: 70 });
   });

@@ -190,6 +190,11 @@ describe('a file of commands is a lab:', () => {
       '```sh\nup\nwait leader\n```\nStart with three nodes\n\nstart the cluster\n\n- Check the value\n- Wait for n2\n- Expect a stale read\n\n`wait leader` ends before `diff` would. We expect "1".',
       ['2 up', '3 wait leader'],
     ],
+    [
+      'beside a lesson that explains checks',
+      '```sh\nup\n```\nYou would expect "x = 1" here.\n\nExpect x = 1 on the leader, and nothing else.\n\n- Check\n\n**Check**\n\nAfter a write, `wait caught-up` blocks. Would `diff n1 n3` show it?',
+      ['2 up'],
+    ],
   ])('%s', ([, text, lines]) => {
     expect(linesOf(text)).toEqual(lines);
   });
@@ -205,7 +210,10 @@ describe('a file of commands is a lab:', () => {
     ['a block of an unknown language', '\n```terminal\n$ replab diff\n```'],
     ['an indented block of a list', '1. Check:\n\n       replab diff'],
     ['a paragraph', '\n\ndiff\nheal'],
-    ['a block of any language', '\n```plaintext\nget x\n```'],
+    ['a block of any language', '\n```plaintext\nwait leader\n```'],
+    ['a step', '\n\n- Step 3: wait caught-up n2'],
+    ['an instruction of one word', '\n\n- Verify: `diff`'],
+    ['an instruction', '\n\nRun `diff n1 n2` to compare them.'],
     ['a call of npx', '\n```console\n$ npx replab diff\n```'],
     ['a call by a path', '\n```powershell\nbin/replab -c a diff\n```'],
     ['a transcript of the shell', '\n```console\nc1> diff\n```'],

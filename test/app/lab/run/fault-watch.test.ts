@@ -51,6 +51,19 @@ test.for([
   expect(watch.missed()).toHaveLength(hasEffect ? 0 : 1);
 });
 
+test('a request that fails at a dead node does not count for a cut to that node', () => {
+  const watch = new FaultWatch();
+  watch.recordCommand({ line: 1, words: ['cut'] }, { id: 'f1', text: 'cut n2:n1', changed: true });
+  const nodes = [{ id: 'n1', state: 'killed' }];
+  watch.recordSnapshot({
+    nodes,
+    faults: [],
+    links: [{ from: 'n2', to: 'n1', state: 'held', faults: ['f1'] }],
+  });
+  watch.recordCommand({ line: 2, words: ['get'] }, failure('node-down'));
+  expect(watch.missed()).toHaveLength(1);
+});
+
 test('a signal that comes while the run reads its faults keeps the next command from starting', async () => {
   const interruption = new AbortController();
   const ran: string[] = [];
