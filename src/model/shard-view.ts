@@ -41,7 +41,7 @@ export function eachShard<S extends Snapshot>(snapshot: S): readonly S[] {
 }
 
 /** The shards without a leader. A leader that has only missed a probe still counts. */
-export function listVacantShards({ health }: Snapshot): readonly number[] {
+export function listShardsWithoutLeader({ health }: Snapshot): readonly number[] {
   return health.shards
     .filter(({ writers, silentWriters = [] }) => writers.length + silentWriters.length === 0)
     .map(({ shard }) => shard);

@@ -111,7 +111,7 @@ describe('report', () => {
       [['out.html'], 4, /Did you mean `.*report .*-o out\.html`/],
       [['split-brain'], 4, /lab run split-brain --ci --report split-brain\.html/],
       [['-o', file, '--scene', '1'], 3, /--scene needs a slide/],
-      [['-o', file], 3, /is no HTML report of replab/],
+      [['-o', file], 3, /replab's own HTML report/],
       [['-o', join(dir, 'run.svg'), '--scene', '2'], 3, /There is no scene 2\. This run has 1 scene\./],
       [['-o', dir], 3, /is a folder/],
       [['-o', join(dir, 'notes.md')], 3, /ends in \.html/],

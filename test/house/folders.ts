@@ -196,7 +196,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     from: ['cluster/user-files', 'cluster/control', 'cluster/os', ...model],
     packages: ['valibot'],
   },
-  'cluster/user-files': { from: ['cluster/control', 'lib'], packages: ['yaml'] },
+  'cluster/user-files': { from: ['cluster/control', 'cluster/os', 'lib'], packages: ['yaml'] },
   'cluster/control': { from: ['cluster/os', ...model], packages: ['valibot'] },
   'cluster/os': { from: ['replication', 'lib'], packages: ['execa'] },
   'node/process': { from: ['node/store', ...model] },

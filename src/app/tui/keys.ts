@@ -1,4 +1,4 @@
-import { listVacantShards } from '../../model/shard-view.ts';
+import { listShardsWithoutLeader } from '../../model/shard-view.ts';
 import { viewNames, type ViewName } from '../text/view-names.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
 import { hasSteadyWrites } from './history.ts';
@@ -182,7 +182,7 @@ export const keyBindings: readonly Key[] = [
     isForLeader: true,
     press: seen(({ state, whole }) => {
       // The picture is that of shard 0, so the user has to confirm any other choice.
-      const vacant = listVacantShards(whole);
+      const vacant = listShardsWithoutLeader(whole);
       if (vacant.every((shard) => shard === 0)) return run(state, 'promote', state.selected);
       return prompt(state, `promote ${state.selected} --shard ${vacant[0]}`);
     }),

@@ -23,7 +23,7 @@ export function checkOutput(command: string, file: string, kind: OutputKind): vo
   if (size === 0 || isOwnOutput(target, kind)) return;
   throw usageError(
     command,
-    `${file} exists and is no ${kind} of replab, so it stays as it is. Name another file, or delete this one first.`,
+    `${file} exists, and does not look like replab's own ${kind}, so it stays as it is. Name another file, or delete this one first.`,
   );
 }
 

@@ -97,7 +97,7 @@ test.for(outputs)('a new %s replaces only an earlier one, or an empty file', asy
   const otherKinds = outputs.filter(([other]) => other !== kind).map(([, text]) => text);
   for (const text of [similar, ...otherKinds]) {
     writeFileSync(file, text);
-    expect(() => checkOutput('lab', file, kind)).toThrow(`is no ${kind} of replab`);
+    expect(() => checkOutput('lab', file, kind)).toThrow(`replab's own ${kind}`);
     await expect(writeOutput('lab', link, kind, 'new', signal)).rejects.toThrow('it stays as it is');
     expect(readFileSync(file, 'utf8')).toBe(text);
   }
@@ -107,7 +107,7 @@ test('the start of a JUnit report spares a file of the user, and replaces its ow
   const dir = tempDir();
   const [pom, report] = [join(dir, 'pom.xml'), join(dir, 'new/report.xml')];
   writeFileSync(pom, '<project/>');
-  expect(() => beginJunitFile('lab', pom)).toThrow('is no JUnit report of replab');
+  expect(() => beginJunitFile('lab', pom)).toThrow("replab's own JUnit report");
   expect(readFileSync(pom, 'utf8')).toBe('<project/>');
 
   beginJunitFile('lab', report);

@@ -14,6 +14,11 @@ test('a follower names the leader, and `lost` lists a stranded write, as the man
   const refusal = await follower.set('a', '1').catch((error: unknown) => (error as Error).message);
   expectSample('docs/redis-clients.md', 'READONLY', refusal, ['46677']);
 
+  const stranger = new Redis(new URL(await ok('url')).host, { protocol: 2, enableReadyCheck: false });
+  onTestFinished(() => stranger.disconnect());
+  const noAuth = await stranger.get('a').catch((error: unknown) => (error as Error).message);
+  expectSample('docs/redis-clients.md', 'NOAUTH', noAuth);
+
   await ok('isolate', 'n1');
   await ok('put', 'order-1', 'book');
   await ok('kill', 'n1');

@@ -14,7 +14,7 @@ import { findMissingMajority } from '../../../modes/single-leader/client/electio
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { listVacantShards, ofShard, shardCount } from '../../../model/shard-view.ts';
+import { listShardsWithoutLeader, ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
@@ -101,18 +101,18 @@ export function changeLeader(context: Context, asked: AskedChange): Promise<Comm
 /** The shard of a command without `--shard`. Throws if a wrong guess could replace a healthy leader. */
 function chooseShard({ way, force }: AskedChange, snapshot: Snapshot): number {
   if (shardCount(snapshot) === 1) return 0;
-  const vacant = listVacantShards(snapshot);
-  if (vacant.length === 1) return vacant[0]!;
+  const leaderless = listShardsWithoutLeader(snapshot);
+  if (leaderless.length === 1) return leaderless[0]!;
 
   // A handover loses no write, so it may have a default.
   const isHandover = way !== 'failover' && !force;
-  if (vacant.length === 0 && isHandover) return 0;
+  if (leaderless.length === 0 && isHandover) return 0;
 
-  const doubt =
-    vacant.length === 0
+  const reason =
+    leaderless.length === 0
       ? 'Every shard has a leader, and to replace one can lose writes'
-      : `The shards ${joinWithAnd(vacant.map(String))} have no leader`;
-  throw usageError(way ?? 'promote', `${doubt}. Name the shard, as in \`--shard ${vacant[0] ?? 0}\`.`);
+      : `The shards ${joinWithAnd(leaderless.map(String))} have no leader`;
+  throw usageError(way ?? 'promote', `${reason}. Name the shard, as in \`--shard ${leaderless[0] ?? 0}\`.`);
 }
 
 /** The silent nodes that must answer before the leader changes. `snapshot` has only the shard in question. */

@@ -79,7 +79,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {
         const snapshot = await snapshotToSelect(args.nodes, cluster);
-        refuseReturnOfFollower(spec, args.nodes, cluster);
+        refuseStartOfFollower(spec, args.nodes, cluster);
         const nodes = meant(spec, args.nodes, snapshot, context);
         const params = spec.params?.(options) ?? {};
         const answer = await cluster.request(
@@ -118,7 +118,7 @@ async function findRemedies(spec: ActionCommand, cluster: ClusterConnection): Pr
 }
 
 /** After `kill follower`, `start follower` would choose another node, which runs, and so succeed without an effect. */
-function refuseReturnOfFollower(
+function refuseStartOfFollower(
   { action }: ActionCommand,
   words: readonly string[],
   { spec }: ClusterConnection,

@@ -90,16 +90,7 @@ export function speakResp(
   };
 
   socket.once('connect', () => (connected = true));
-  // The error for a name with several addresses has only a code.
-  const fail = (error: NodeJS.ErrnoException): void => end('lost', error.message || String(error.code));
-  socket.on('error', fail);
-  if (stream !== socket) stream.on('error', fail);
-  stream.once('close', () => {
-    // A TLS stream may close before the listeners above get the error.
-    const error = socket.errored ?? stream.errored;
-    if (error === null) end('lost', connectionEndings.byNode);
-    else fail(error);
-  });
+  onEnded(socket, stream, (detail) => end('lost', detail));
 
   stream.on('data', (chunk: Buffer) => {
     decoder.push(chunk);
@@ -151,6 +142,20 @@ export function speakResp(
       }),
     close: () => end('lost', connectionEndings.byRespClient),
   };
+}
+
+/** Calls `end` with the reason, perhaps more than once. `stream` is the socket itself, or the TLS stream on top of it. */
+function onEnded(socket: Socket, stream: Socket, end: (detail: string) => void): void {
+  // The error for a name with several addresses has only a code.
+  const fail = (error: NodeJS.ErrnoException): void => end(error.message || String(error.code));
+  socket.on('error', fail);
+  if (stream !== socket) stream.on('error', fail);
+  stream.once('close', () => {
+    // A TLS stream may close before the listeners above get the error.
+    const error = socket.errored ?? stream.errored;
+    if (error === null) end(connectionEndings.byNode);
+    else fail(error);
+  });
 }
 
 /**
