@@ -36,7 +36,6 @@ export interface Lifecycle {
 /** The socket has checked only the types of the parameters, so their values are checked here. */
 export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): Handlers {
   const { loads } = cluster;
-  const password = derivePassword(cluster.record.now.token);
   const world = { ...cluster, phase: () => lifecycle.phase() };
   const snapshot = (fresh: boolean): Promise<Snapshot> => snapshotOf(world, fresh);
 
@@ -51,7 +50,7 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
     whileUp().then(() => cluster.roster.changes.run(change));
 
   return {
-    hello: () => Promise.resolve({ spec: cluster.spec, pid: process.pid, password }),
+    hello: () => Promise.resolve(greet(cluster)),
     async ready(_params, { item }) {
       await lifecycle.ready((progress) => item({ progress }));
       return await snapshot(true);
@@ -242,4 +241,8 @@ async function actOn(
       return { id, changed, lostInFlight, lostUnsynced, disk: diskName(disk) };
     }),
   };
+}
+
+function greet({ spec, record }: RunningCluster): Methods['hello']['result'] {
+  return { spec, pid: process.pid, password: derivePassword(record.now.token) };
 }

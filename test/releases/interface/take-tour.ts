@@ -21,7 +21,7 @@ export async function takeTour(checkout: string, { up, lines }: Tour): Promise<A
   const ports = new Map<string, Redis>();
   const askNode = async ([node, command, ...args]: readonly string[]): Promise<unknown> => {
     const options = { protocol: 2, enableReadyCheck: false, retryStrategy: null } as const;
-    if (!ports.has(node!)) ports.set(node!, new Redis(await cluster.url(node!), options));
+    if (!ports.has(node!)) ports.set(node!, new Redis(await cluster.url(node), options));
     return parseJsonIn(await ports.get(node!)!.call(command!, args));
   };
   const closePorts = (): void => {

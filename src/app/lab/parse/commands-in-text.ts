@@ -67,11 +67,12 @@ export function findCommandsInText(sections: readonly Section[]): readonly Comma
   return found;
 }
 
-function* listCommands(
+function listCommands(
   markdown: string,
   firstLine: number,
   running: readonly string[],
-): Generator<CommandInText> {
+): readonly CommandInText[] {
+  const doubtful: CommandInText[] = [];
   let block: { readonly fence: string; readonly isShown: boolean } | null = null;
   for (const [offset, marked] of markdown.split('\n').entries()) {
     const text = marked.replace(lineMarks, '').trimEnd();
@@ -80,16 +81,18 @@ function* listCommands(
     if (block === null) {
       const opensParagraph = offset === 0 && text === marked.trim();
       if (fence !== undefined) block = { fence, isShown: language!.toLowerCase() === 'text' };
-      else if (isCommandInProse(text, opensParagraph) || mentionsCheck(text, running)) return yield here;
-      else yield* findListedCommand(here);
+      else if (isCommandInProse(text, opensParagraph) || mentionsCheck(text, running))
+        return [...doubtful, here];
+      else doubtful.push(...findListedCommand(here));
     } else if (fence?.startsWith(block.fence) === true) {
       block = null;
     } else if (!block.isShown && readCommand(text) !== null) {
-      if (readCommand(text) !== text || isCheck(text) || /^up( -|$)/.test(text)) return yield here;
+      if (readCommand(text) !== text || isCheck(text) || /^up( -|$)/.test(text)) return [...doubtful, here];
       const doubtfulWords = splitFirstCommand(text);
-      if (doubtfulWords !== null) yield { ...here, doubtfulWords };
+      if (doubtfulWords !== null) doubtful.push({ ...here, doubtfulWords });
     }
   }
+  return doubtful;
 }
 
 /** A line of prose such as `1. kill n2` may be a command if it names a node or an option, and has no mark of a sentence. */
