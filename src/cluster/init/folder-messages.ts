@@ -11,7 +11,6 @@ import type { InitHost } from './host.ts';
 import { asNote, asWarning, type InitMessage } from './message.ts';
 import {
   hasUpperExtension,
-  listFiles,
   programName,
   sqlName,
   sureDownName,
@@ -94,9 +93,7 @@ function describeSkip(
   if (isGiven(skipped, options)) return [];
   const warning = `--init skips ${skipped}, which ${why}.`;
   if (/\.sh$/i.test(name)) return [asWarning(`${warning} Run a script with --setup.`)];
-  const isDown = sureDownName.test(name) || /^(?:down|undo|rollback|revert)s?$/i.test(name);
-  if (isDown || ![name, ...listFiles(skipped, 2)].some((file) => sqlName.test(file)))
-    return [asWarning(warning)];
+  if (sureDownName.test(name) || !sqlName.test(name)) return [asWarning(warning)];
 
   // The advice inserts the path after the folder and the files of it that are given already, or before the folder.
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));

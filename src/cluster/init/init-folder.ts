@@ -39,6 +39,9 @@ import type { InitMessage } from './message.ts';
 /** docker-entrypoint-initdb.d unpacks these too. */
 const packedSqlName = /\.sql\.(?:xz|zst|bz2)$/i;
 
+/** Subfolders with SQL that is not meant to fill a database. */
+const unloadedFolder = /^(?:downs?|undo|rollbacks?|reverts?|archived?|old|query|queries)$/i;
+
 /** The files of one `--init`. */
 export interface InitFiles {
   /** The files in their order, with one list for each database connection. Their names include the folder. */
@@ -116,10 +119,7 @@ function listScripts(path: string, names: readonly string[]): InitFiles['session
   return scripts.map((name) => [{ name }]);
 }
 
-/**
- * With no tool to say which files belong, a skipped `03_seed.sh` or `migrations/` may be a part of the data. Any other subfolder
- * is as often not meant to run: `down/`, `archive/`, `queries/`.
- */
+/** With no tool to say which files belong, a skipped `03_seed.sh` or `seeds/a.sql` may be a part of the data. */
 function refuseLeftOutScripts(folder: string, leftOut: readonly string[], options: InitOptions): void {
   for (const name of leftOut) {
     const path = join(folder, name);
@@ -137,8 +137,8 @@ function adviseLoading(path: string): string | null {
   if (packedSqlName.test(name)) return 'Unpack that file, or pack it with gzip.';
   if (/\.(?:[a-z]+sql|ddl)$/i.test(name))
     return 'Give that file an --init of its own, or let its name end in .sql.';
-  if (/^(?:\d|migrat)/i.test(name) && listFiles(path, maxLevels).some((file) => sqlName.test(file)))
-    return 'Give that subfolder an --init of its own, or name the files to load with one --init each.';
+  if (!unloadedFolder.test(name) && listFiles(path, maxLevels).some((file) => sqlName.test(file)))
+    return 'Give that subfolder an --init of its own, or name the files to load with one --init each. If it must not run, move it out of the folder.';
   return null;
 }
 

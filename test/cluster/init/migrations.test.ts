@@ -131,6 +131,7 @@ test.for<readonly [Files, string]>([
   [['V1__a.sql', 'afterEachMigrateStatement.sql'], 'Statement.sql, so --init would load a part'],
   [['1_a.sql', '2_b.js'], '2_b.js, so it would load only a part'],
   [['a.sql', 'b.sh'], 'run the rest with --setup'],
+  [['a.sql', 'seeds/b.sql'], 'seeds, so it would load only a part'],
   [['a.sql', 'seed.py'], 'run the rest with --setup'],
   [['01.sql', '02.psql'], 'let its name end in .sql'],
   [['a.sql', 'b.sql.zst'], 'b.sql.zst, so it would load only a part'],
