@@ -91,9 +91,11 @@ describe('the catalogue', () => {
       writeFileSync(join(dir, file), 'up');
     }
     writeFileSync(join(dir, 'engines/a.md'), '---\nengines: [redis]\n---\nup');
+    writeFileSync(join(dir, 'x/npx.md'), '```sh\nnpx replab up\n```');
     writeFileSync(join(dir, 'x/NOTES.md'), 'The fixtures come from production.');
     symlinkSync(dir, join(dir, 'x/loop'));
-    const { labs } = openAsked(null, [dir]);
+    const { labs, faulty } = openAsked(null, [dir]);
+    expect(faulty.map(({ name }) => name)).toEqual(['x/npx']);
     expect(labs.map(({ name }) => name)).toEqual([
       'a',
       'engines/own.replab',
@@ -110,6 +112,8 @@ describe('the catalogue', () => {
     ['console', '$ kill n1; heal', true],
     ['fish', 'get x | grep 2', true],
     ['sql', 'UPDATE a\nSET balance = 5\nset b = 1', false],
+    ['replabb', 'kill n2 --forse', true],
+    ['sql', 'sql "update t set a = 1"', true],
     ['sql', 'status text', false],
     ['python', 'log = []', false],
     ['go', 'log []Entry', false],

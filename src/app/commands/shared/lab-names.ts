@@ -109,11 +109,15 @@ export function mayBeLab(path: string): boolean {
 
 /** Whether a Markdown file has any sign of a script, also of a faulty one. */
 function hasCommand(path: string): boolean {
-  return (
-    mayBeLab(path) ||
-    /^[\s>$!]*(replab +)?(up\b.* --|expect(-exit)? +['"‘\d])|^\W*(```|~~~) *replab/im.test(peekText(path))
-  );
+  return mayBeLab(path) || scriptSigns.some((sign) => sign.test(peekText(path)));
 }
+
+/** A `replab` block anywhere, a call such as `$ npx replab up`, and a check. */
+const scriptSigns = [
+  /(```|~~~) *replab/i,
+  /^[\s>$]*(npx .*)?\S*replab +(up|expect)\b/im,
+  /^\W*expect(-exit)? +['"‘\d]/im,
+];
 
 const upLine = /^(\$ +)?(replab +)?up( +[-#]|\s*$)/m;
 

@@ -45,9 +45,12 @@ const untriedErrors: ReadonlySet<ErrorCode | undefined> = new Set([
   'cluster-exists',
 ] as const);
 
-/** How SQLite, PostgreSQL and MySQL refuse a statement with a wrong word or an unknown name. */
-const sqlTypo =
-  /syntax error|SQL syntax|no such (table|column|function)|has no column|does(n't| not) exist|Unknown column/;
+/** How SQLite, PostgreSQL and MySQL refuse a statement with a wrong word, an unknown name, or a wrong number of values. */
+const sqlTypos = [
+  /syntax error|SQL syntax|unrecognized token|unterminated|incomplete input/,
+  /no such (table|column|function)|has no column|does(n't| not) exist|Unknown column/,
+  /values were supplied|values for \d+ columns|INSERT has more|Column count/,
+];
 
 export function isMachineError({
   code,
@@ -83,6 +86,6 @@ export function findObstacle(exit: number, ending: Ending | null, negated: boole
   if (exit === exitCodes.usage) return 'mistake';
   if (exit === exitCodes.notFound && !absentNow.has(error?.code)) return 'mistake';
 
-  const isSqlTypo = error?.code === 'sql-error' && sqlTypo.test(error.what);
+  const isSqlTypo = error?.code === 'sql-error' && sqlTypos.some((typo) => typo.test(error.what));
   return negated && (isSqlTypo || untriedErrors.has(error?.code)) ? 'mistake' : null;
 }

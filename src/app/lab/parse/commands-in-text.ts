@@ -8,9 +8,10 @@
  *     3. Then run `wait caught-up`.       a whole check in prose
  *
  * The names of commands are also ordinary words ("Wait for n2"), and words of other languages (`log = []`). So a line of prose
- * counts only if it cannot be a sentence. In a block that is not marked `text`, a line counts if it is a check or an `up`, if it follows
- * a prompt or `replab`, or if replab would accept it as it stands.
+ * counts only if it cannot be a sentence, and a line in a block of another language only if replab would accept it as it stands.
+ * A check always counts, and so does a command after a prompt or `replab`. A block that is marked `text` is never read.
  */
+import { closestWord } from '../../../lib/closest-word.ts';
 import { quoteStart } from '../../../lib/controls.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
 import { conditions } from '../../../modes/conditions.ts';
@@ -73,21 +74,21 @@ function listCommands(
   running: readonly string[],
 ): readonly CommandInText[] {
   const doubtful: CommandInText[] = [];
-  let block: { readonly fence: string; readonly isShown: boolean } | null = null;
+  let block: { readonly fence: string; readonly language: string } | null = null;
   for (const [offset, marked] of markdown.split('\n').entries()) {
     const text = marked.replace(lineMarks, '').trimEnd();
     const here = { line: firstLine + offset, text };
     const [, fence, language] = /^(`{3,}|~{3,}) *([^\s`]*)[^`]*$/.exec(text) ?? [];
     if (block === null) {
       const opensParagraph = offset === 0 && text === marked.trim();
-      if (fence !== undefined) block = { fence, isShown: language!.toLowerCase() === 'text' };
+      if (fence !== undefined) block = { fence, language: language!.toLowerCase() };
       else if (isCommandInProse(text, opensParagraph) || mentionsCheck(text, running))
         return [...doubtful, here];
       else doubtful.push(...findListedCommand(here));
     } else if (fence?.startsWith(block.fence) === true) {
       block = null;
-    } else if (!block.isShown && readCommand(text) !== null) {
-      if (readCommand(text) !== text || isCheck(text) || /^up( -|$)/.test(text)) return [...doubtful, here];
+    } else if (block.language !== 'text' && readCommand(text) !== null) {
+      if (isSureInBlock(text, block.language)) return [...doubtful, here];
       const doubtfulWords = splitFirstCommand(text);
       if (doubtfulWords !== null) doubtful.push({ ...here, doubtfulWords });
     }
@@ -95,10 +96,17 @@ function listCommands(
   return doubtful;
 }
 
-/** A line of prose such as `1. kill n2` may be a command if it names a node or an option, and has no mark of a sentence. */
+/** Whether a line that begins with the name of a command can be nothing else, even if it has a typo. */
+function isSureInBlock(line: string, language: string): boolean {
+  const isReplabBlock = closestWord(language, ['replab']) !== null;
+  return isReplabBlock || readCommand(line) !== line || isCheck(line) || /^up( -|$)/.test(line);
+}
+
+/** A line of prose such as `1. kill n2` may be a command if it has a node, a number or an option, and has no mark of a sentence. */
 function findListedCommand(here: CommandInText): readonly CommandInText[] {
   const bare = unwrapCode(here.text);
-  const looksLikeOne = readCommand(bare) === bare && / (?:n\d|@\w|--\w)/.test(bare) && !isSentence(bare);
+  const looksLikeOne =
+    readCommand(bare) === bare && / (?:n?\d|@\w|--\w|leader|follower)/.test(bare) && !isSentence(bare);
   const doubtfulWords = looksLikeOne ? splitFirstCommand(bare) : null;
   return doubtfulWords === null ? [] : [{ ...here, doubtfulWords }];
 }
@@ -115,7 +123,7 @@ function isSentence(command: string): boolean {
 /** The words before `&&`, `|` or `;`. Null for a line that shows another language by its case or its syntax: `GET x`, `set x = 1`. */
 function splitFirstCommand(line: string): readonly string[] | null {
   const split = splitWords(line.replace(/(?: &&| \|\|?|;) +\S.*/, ''));
-  if (split.type !== 'words' || /^[A-Z]| = |^\S+ \[/.test(line)) return null;
+  if (split.type !== 'words' || /^[A-Z]|^[^'"]* = |^\S+ \[/.test(line)) return null;
   return split.words.map(({ text }) => text);
 }
 
@@ -136,10 +144,10 @@ function isCommandInProse(line: string, opensParagraph: boolean): boolean {
 
 /**
  * Whether a sentence has a whole check in it. It may cite a check that the script runs, or explain a command other than `expect`:
- * "`wait caught-up` blocks until …". So those count only after "run" or a colon, or at the end of a sentence.
+ * "`wait caught-up` blocks until …". So those count only after "run" or a colon, or at the end of a clause.
  */
 function mentionsCheck(line: string, running: readonly string[]): boolean {
-  const checks = [...line.matchAll(/(?<run>\brun |: )?`(?<span>[^`]+)`(?<end>\.? *$|\. )?/gi)]
+  const checks = [...line.matchAll(/(?<run>\brun |: )?`(?<span>[^`]+)`(?<end>\.? *$|[.,] )?/gi)]
     .map(({ groups }) => groups!)
     .filter(({ span }) => isCheck(span!))
     .filter(

@@ -92,6 +92,7 @@ describe('verdicts', () => {
   test.for([
     ['SQLite: UNIQUE constraint failed: users.a.', 'passed'],
     ['SQLite: near "selct": syntax error.', 'mistake'],
+    ['SQLite: unrecognized token: "\'a)".', 'mistake'],
     ['SQLite: no such table: usres.', 'mistake'],
     ['PostgreSQL: relation "usres" does not exist.', 'mistake'],
   ] as const)('behind !, the SQL error %s is %s', ([what, verdict]) => {

@@ -211,6 +211,7 @@ describe('a file of commands is a lab:', () => {
     ['an indented block of a list', '1. Check:\n\n       replab diff'],
     ['a paragraph', '\n\ndiff\nheal'],
     ['a block of any language', '\n```plaintext\nwait leader\n```'],
+    ['a clause', '\n\nNow `wait caught-up`, then read.'],
     ['a step', '\n\n- Step 3: wait caught-up n2'],
     ['an instruction of one word', '\n\n- Verify: `diff`'],
     ['an instruction', '\n\nRun `diff n1 n2` to compare them.'],
