@@ -61,4 +61,8 @@ export const accepted: readonly Accepted[] = [
     difference: /^commands: replab (failover|promote|switchover) \.--shard: no longer default=0$/,
     why: 'Shard 0 could be the healthy one, and lose writes. The changelog has the step.',
   },
+  {
+    difference: /^library: .*\.(code|why): can now be 'init-changed'$/,
+    why: 'It is the code of a new refusal, for which the changelog has the step.',
+  },
 ];
