@@ -221,7 +221,11 @@ describe.skipIf(!hasClients())('a drill', () => {
   test('is not green if the server opens no connection until the failover', { tags: 'full' }, async () => {
     enterTempDir();
     const watchdog = `replab wait leader n2 --timeout ${longLimit} && replab put moved 1 && kill $(cat pid)`;
-    const line = `trap 'rmdir lock' EXIT; until mkdir lock; do sleep 0.05; done 2>&-; ${redisCli} incr n & echo $! >pid; wait $!`;
+    // The write leaves together with the login, so the proxy finds no later query that it could hold before the failover.
+    const write = String.raw`const { port, password } = new URL(process.env.REDIS_URL); const socket = net.connect(port, "127.0.0.1");
+      socket.on("data", (replies) => /^:/m.test(replies) && process.exit(0)).on("close", () => process.exit(1));
+      socket.write("AUTH " + password + "\nINCR n\n")`;
+    const line = `trap 'rmdir lock' EXIT; until mkdir lock; do sleep 0.05; done 2>&-; node -e '${write}' & echo $! >pid; wait $!`;
     const { runs } = await drill(
       `(${watchdog}) & ${serveLine(line)}`,
       `--only freeze --within ${lateDeadline}`,
