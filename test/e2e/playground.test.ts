@@ -32,7 +32,7 @@ test('it replaces only an earlier playground', async () => {
   writeFileSync(file, '<title>mine</title>');
   expect(await own.say(['playground'])).toMatchObject({
     exit: 3,
-    stderr: expect.stringContaining('is no playground'),
+    stderr: expect.stringContaining("replab's own playground"),
   });
   expect(readFileSync(file, 'utf8')).toBe('<title>mine</title>');
 
