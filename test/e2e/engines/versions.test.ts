@@ -215,7 +215,7 @@ test.skipIf(!(await isEngineInstalled('redis')))(
     rmSync(join(cache, 'replab/engines'), { recursive: true });
     plant('92.0.0');
     expect(await findVersion()).toBe('92.0.0');
-    await ok('down');
+    await ok('down', '-c', 'c1');
     expect(await findVersion('--engine', 'redis', '--nodes', '1')).toBe('default');
   },
 );
