@@ -51,7 +51,12 @@ import type { Invoke, LabStep } from './run/lab-run.ts';
 import { type LabResult, faultyResult, runLab, type LabRunOptions } from './run/run-lab.ts';
 import { describeHandout, describeLab } from './output/show.ts';
 import { newLab } from './skeleton.ts';
-import { noteHiddenFolder, noteSkippedParts, noteSkippedFiles } from './output/skipped.ts';
+import {
+  noteHiddenFolder,
+  noteSkippedParts,
+  refuseMisnamedLabs,
+  noteSkippedFiles,
+} from './output/skipped.ts';
 import { markLabDone } from './course/progress.ts';
 import { reportStanding, tellLabFinished, tellLabLeft } from './course/standing-text.ts';
 import { askAndCompare } from './player/ask-and-compare.ts';
@@ -121,6 +126,8 @@ async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Prom
   const { all, dir, names, engines } = asked;
   if (asked.junit !== null) beginJunitFile('lab', asked.junit);
 
+  const folders = all && dir !== null ? [dir] : names.filter((name) => isLabFolder(dir, name));
+  for (const folder of folders) refuseMisnamedLabs(folder);
   for (const name of names)
     warn(aid, isLabFolder(dir, name) ? noteSkippedFiles(name, suiteNames(name)) : noteHiddenFolder(name));
   const opened = all ? openAll(dir ?? ownLabs()) : openAsked(dir, names);

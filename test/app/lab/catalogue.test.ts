@@ -15,7 +15,7 @@ import {
   wordFor,
 } from '../../../src/app/lab/catalogue.ts';
 import { courseLabs } from '../../../src/app/lab/course/syllabus.ts';
-import { noteSkippedFiles } from '../../../src/app/lab/output/skipped.ts';
+import { noteSkippedFiles, refuseMisnamedLabs } from '../../../src/app/lab/output/skipped.ts';
 import { checkEach } from '../../../src/app/lab/parse/check-lines.ts';
 import { coverageOf, readNotes } from '../../../src/app/lab/course/coverage.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
@@ -153,8 +153,9 @@ describe('the catalogue', () => {
     expect(listLeftOut(suiteNames(dir))).toEqual(['c.sh']);
     expect(listLeftOut(labNames(dir))).toEqual(['b.replab', 'c.sh', 'd.md']);
     expect(labNames(dir)).toEqual(['a']);
+    refuseMisnamedLabs(dir);
     writeFileSync(join(dir, 'e.md.txt'), 'up');
-    expect(() => listLeftOut(suiteNames(dir))).toThrow('e.md.txt would be left out');
+    expect(() => refuseMisnamedLabs(dir)).toThrow('e.md.txt would be left out');
   });
 
   test('all mistakes of a file are reported at once, also those of its command lines', async () => {

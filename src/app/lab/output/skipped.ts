@@ -1,6 +1,6 @@
 /** Notes and refusals for input that looks like a lab, a part of one or an answer, and that replab would leave out. */
 import { readdirSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { within } from '../../../cluster/os/poll.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -17,38 +17,41 @@ import type { LabAid, TypedLines } from '../aid.ts';
 import { blocksOf, type Lab } from '../lab.ts';
 import { adviseOnCommandInText, findCommandsInText } from '../parse/commands-in-text.ts';
 
-/**
- * Notes the labs in and below a folder that are not among `names`, such as `failover.sh`. Throws `usage` for one that only has
- * a wrong extension, such as `quorum.md.txt`, which is how Notepad saves `quorum.md`: the suite would pass without it.
- */
+const extensionAdvice = 'each lab needs a name of its own that ends in .md or .replab.';
+
+/** Notes the labs in and below a folder that are not among `names`, such as `failover.sh`. */
 export function noteSkippedFiles(dir: string, names: readonly string[]): readonly string[] {
   const read = new Set(names.map((name) => findLabFile(dir, name)));
-  const folders = listFolders(dir).filter((folder) => basename(folder) !== versionsFolder);
-  const paths = folders.flatMap((folder) =>
-    readdirSync(join(dir, folder)).map((file) => join(dir, folder, file)),
-  );
-  const notes: string[] = [];
-  for (const path of paths) {
-    if (read.has(path) || backupOrReadme.test(basename(path)) || !mayBeLab(path)) continue;
+  const skipped = listCandidates(dir).filter((path) => !read.has(path) && mayBeLab(path));
+  return skipped.map((path) => {
     const isOfSuite = isScriptName(path) || (/\.md$/i.test(path) && dirname(path) !== join(dir, '.'));
     const why = isOfSuite
       ? '--dir takes only the .md files of the folder itself. `replab lab run FOLDER` runs scripts and subfolders too.'
-      : 'each lab needs a name of its own that ends in .md or .replab.';
-    if (!isOfSuite && hasExtensionSlip(path))
-      throw usageError(
-        'lab',
-        `${path} would be left out: ${why} If it is a draft, begin its name with a dot.`,
-      );
-    notes.push(`${path} is left out: ${why}`);
-  }
-  return notes;
+      : extensionAdvice;
+    return `${path} is left out: ${why}`;
+  });
 }
 
-const backupOrReadme = /^\.|^README|~$|\.(bak|orig)$/;
+/**
+ * Throws `usage` for a lab with a wrong extension, such as `quorum.md.txt`, which is how Notepad saves `quorum.md`: the folder
+ * would pass without it. A shell script is exempt, because something else may run it.
+ */
+export function refuseMisnamedLabs(dir: string): void {
+  const hasOtherExtension = (path: string): boolean => !/^(|\.md|\.replab|\.(ba|z)?sh)$/i.test(extname(path));
+  const misnamed = listCandidates(dir).find((path) => hasOtherExtension(path) && isLab(path));
+  if (misnamed === undefined) return;
+  throw usageError(
+    'lab',
+    `${misnamed} would be left out: ${extensionAdvice} If it is a draft, begin its name with a dot.`,
+  );
+}
 
-/** A shell script may be a test that something else runs. */
-function hasExtensionSlip(path: string): boolean {
-  return /\.(?!(?:ba|z)?sh$)\w+$/i.test(basename(path)) && isLab(path);
+/** The files in and below a folder, except variants for engines, hidden files, READMEs and backups. */
+function listCandidates(dir: string): readonly string[] {
+  const folders = listFolders(dir).filter((folder) => basename(folder) !== versionsFolder);
+  return folders
+    .flatMap((folder) => readdirSync(join(dir, folder)).map((file) => join(dir, folder, file)))
+    .filter((path) => !/^\.|^README|~$|\.(bak|orig)$/.test(basename(path)));
 }
 
 function hasLabs(dir: string): boolean {
