@@ -81,7 +81,7 @@ test('with the check, a hazard that is not certain is a warning, and the program
   expect(stderr).toMatch(/warning: .*REDIS_COMMANDER_HOST.*If it is another service/);
   expect([exit, stdout]).toEqual([
     4,
-    expect.stringMatching(/^redis:\/\/127\.0\.0\.1:\d+\S*\?db=1&name=A,b\n$/),
+    expect.stringMatching(/^redis:\/\/default:\w+@127\.0\.0\.1:\d+\S*\?db=1&name=A,b\n$/),
   ]);
 });
 
