@@ -75,12 +75,7 @@ export function describeLayout(
   ];
 }
 
-/** Whether the path, or something in it, has an `--init` of its own. */
-export function isGiven(path: string, { paths }: InitOptions): boolean {
-  return paths.some((given) => `${resolve(given)}/`.startsWith(`${resolve(path)}/`));
-}
-
-/** A warning with the options that load the skipped path too. There is none if they do so already. */
+/** A warning with the options that load the skipped path too. There is none if it, or something in it, has an `--init`. */
 function describeSkip(
   folder: string,
   name: string,
@@ -90,7 +85,7 @@ function describeSkip(
 ): readonly InitMessage[] {
   const { paths, pathsGivenIn } = options;
   const skipped = join(folder, name);
-  if (isGiven(skipped, options)) return [];
+  if (paths.some((given) => `${resolve(given)}/`.startsWith(`${resolve(skipped)}/`))) return [];
   const warning = `--init skips ${skipped}, which ${why}.`;
   if (/\.sh$/i.test(name)) return [asWarning(`${warning} Run a script with --setup.`)];
   if (sureDownName.test(name) || !sqlName.test(name)) return [asWarning(warning)];

@@ -10,7 +10,7 @@
  *     1_a.sql, 2_b.go                           goose            none: replab cannot run all of it
  */
 import { readdirSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   listFiles,
   maxLevels,
@@ -18,6 +18,7 @@ import {
   MigrationRefusal,
   programName,
   sqlName,
+  sureDownName,
   type Migration,
   type MigrationLayout,
 } from './migrations/folder.ts';
@@ -30,7 +31,6 @@ import {
   adviseTool,
   describeLayout,
   describeScripts,
-  isGiven,
   type FolderReport,
   type InitOptions,
 } from './folder-messages.ts';
@@ -123,23 +123,34 @@ function listScripts(path: string, names: readonly string[]): InitFiles['session
 function refuseLeftOutScripts(folder: string, leftOut: readonly string[], options: InitOptions): void {
   for (const name of leftOut) {
     const path = join(folder, name);
-    const way = isGiven(path, options) ? null : adviseLoading(path);
+    const way = isGiven(path, options) ? null : adviseLoading(path, options);
     if (way === null) continue;
     throw refuse(`--init cannot run ${path}, so it would load only a part of ${folder}. ${way}`);
   }
 }
 
-/** Null for a path that is no part of the data. */
-function adviseLoading(path: string): string | null {
+/** Null for a path that is no part of the data, or whose SQL files other `--init` options load. */
+function adviseLoading(path: string, options: InitOptions): string | null {
   const name = basename(path);
   if (programName.test(name))
     return 'If the data need it, name the SQL files with one --init each, and run the rest with --setup. If not, move it out of the folder.';
   if (packedSqlName.test(name)) return 'Unpack that file, or pack it with gzip.';
   if (/\.(?:[a-z]+sql|ddl)$/i.test(name))
     return 'Give that file an --init of its own, or let its name end in .sql.';
-  if (!unloadedFolder.test(name) && listFiles(path, maxLevels).some((file) => sqlName.test(file)))
-    return 'Give that subfolder an --init of its own, or name the files to load with one --init each. If it must not run, move it out of the folder.';
-  return null;
+
+  const missed = listFiles(path, maxLevels).find((file) => {
+    const names = [name, ...file.split('/')];
+    const isData = sqlName.test(file) && !sureDownName.test(basename(file));
+    // A folder with an `--init` of its own is checked by itself.
+    const isLoaded = names.some((_, depth) => isGiven(join(path, ...names.slice(1, depth + 1)), options));
+    return isData && !isLoaded && !names.some((one) => unloadedFolder.test(one));
+  });
+  if (missed === undefined) return null;
+  return `Nothing loads ${join(path, missed)}. Give that subfolder an --init of its own, or name the files to load with one --init each. If it must not run, move it out of the folder.`;
+}
+
+function isGiven(path: string, { paths }: InitOptions): boolean {
+  return paths.some((given) => resolve(given) === resolve(path));
 }
 
 function refuse(sentence: string): Error {

@@ -163,10 +163,22 @@ test('a subfolder of down migrations is skipped, and nobody is told to load it',
   expect(said).not.toContain('To load it too');
 });
 
-test('a subfolder with an --init of its own is not left out', () => {
-  const { root } = list(['db/a.sql', 'db/more/b.sql'], 'db/more');
-  const paths = [`${root}/db`, `${root}/db/more`];
-  expect(listInitFiles(paths[0]!, { paths, sql: {} }).messages).toEqual([]);
+test.for([
+  [['more'], null],
+  [['more/b.sql', 'more/deep'], null],
+  [['more/b.sql', 'more/deep/c.sql'], null],
+  [['more/b.sql'], 'more/deep/c.sql'],
+  [['more/deep'], 'more/b.sql'],
+] as const)('with an --init for %j too, a folder lacks %s', ([given, lacked]) => {
+  const files = ['a.sql', 'more/b.sql', 'more/deep/c.sql', 'more/deep/1_c.down.sql', 'more/old/d.sql'];
+  const { root } = list(
+    files.map((file) => `db/${file}`),
+    'db/more/old',
+  );
+  const paths = ['', ...given].map((path) => `${root}/db/${path}`);
+  const load = () => listInitFiles(paths[0]!, { paths, sql: {} });
+  if (lacked === null) expect(load().messages).toEqual([]);
+  else expect(load).toThrow(`Nothing loads ${root}/db/${lacked}`);
 });
 
 test('plain scripts whose numbers suggest another order get a warning', () => {
