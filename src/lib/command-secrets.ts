@@ -8,7 +8,7 @@
  * Only the command is searched for names. So the data in a report stay as they are, even a key that is called `token`.
  */
 import { quoteWord, splitWords } from './shell-words.ts';
-import { hidePasswords } from './url-password.ts';
+import { hidePasswords, mayBeOrdinary } from './url-password.ts';
 
 interface Secret {
   /** The text before the value: a variable, an option, or the user of a DSN. */
@@ -25,8 +25,9 @@ const envKeywords = /^(?:\w+,)*(?:password|keep)(?:,\w+)*$/i;
 /** `TOKEN_STORE=redis_main` is about a secret, but its value may well be in other texts. */
 const aboutSecret = new RegExp(`${secretWord}(?!$|.*(?:key|${secretWord}))`, 'i');
 
-/** A short word or number, such as `test` or `postgres`. To hide it everywhere would garble a report. */
-const ordinaryText = /^(?:.{1,3}|[a-z]{1,8}|\d{1,5})$/i;
+/** Anybody would guess these, and to hide them everywhere would garble a report: "… failed the …". */
+const guessableValue =
+  /^(?:.{1,3}|test|pass|password|secret|token|user|root|admin|true|false|none|replab|postgres|mysql|mariadb|redis|etcd)$/i;
 
 /** A value in a line of the shell or in JSON. One that begins with `$` only refers to a secret. */
 const shellValue = String.raw`(?!\\?"?\$[\w{(])(?:\\"(?<value>.*?)\\"|"(?<value>(?:[^"\\]|\\.)*)"|'(?<value>[^']*)'|(?<value>(?:\\.|[^\s;&|'"])+))`;
@@ -43,11 +44,29 @@ const secretsInWord = [
   String.raw`\bAuthorization: *(?<name>Bearer|Basic|Token) +(?!\$)(?<value>[^\s'"\\]+)`,
   // The DSN of Go's driver for MySQL: `app:x@tcp(db)/shop`.
   String.raw`(?<![^\s='"])(?<name>[^\s:='"]+):(?!//)(?<value>\S{1,256})@(?:(?:tcp[46]?|unix)?\(|/)`,
+  // The password of a URL, and a token in place of its user: `https://x@host`.
+  String.raw`://(?<name>[^\s:/@]*):(?!\$)(?<value>[^\s/@]+)@`,
+  String.raw`\b(?<name>https?)://(?!\$)(?<value>[^\s:/@]+):?@`,
 ].map((pattern) => new RegExp(pattern, 'gi'));
+
+/** Short options have no telling name, so they count only after their program: `mysql -px`, but not `mkdir -p x`. */
+const secretsOfClients = [
+  [String.raw`(?:mysql|mariadb)[\w-]*`, '(?<name>-p)'],
+  ['(?:redis|valkey)-(?:cli|benchmark)', '(?<name>-a|--pass) +'],
+  ['mongosh|sshpass|docker login', '(?<name>-p) *'],
+  ['curl|etcdctl', String.raw`(?:-[a-zA-Z]*u|--user)[ =]?['"]?(?<name>[^\s:'"]*):`],
+].map(([program, option]) => {
+  const call = String.raw`(?<=(?:^|[\s'"(]|bin/)(?:${program})(?: (?:(?!-- )[^;&|\n]){0,1024})?)`;
+  return new RegExp(`(?= -)${call} ${option}${shellValue}`, 'g');
+});
 
 /** Returns a function that hides the secrets of these words, and the passwords of all URLs, in any text. */
 export function createSecretHider(command: readonly string[]): (text: string) => string {
-  const secrets = command.flatMap((word, at) => findSecrets(word, command[at - 1] ?? ''));
+  const secrets = [
+    ...command.flatMap((word, at) => findSecrets(word, command[at - 1] ?? '')),
+    // A client is called by the command itself, or in a line of the shell that is one of its words.
+    ...[command.map(quoteWord).join(' '), ...command].flatMap((line) => listMatches(line, secretsOfClients)),
+  ];
   // One secret can begin with another, so the longer one goes first.
   const patterns = secrets
     .filter(({ value }) => value !== '' && value !== '…')
@@ -78,11 +97,15 @@ function findSecrets(word: string, before: string): readonly Secret[] {
     return [whole];
   }
 
-  const matches = secretsInWord.flatMap((pattern) => [...word.matchAll(pattern)]);
+  return listMatches(word, secretsInWord);
+}
+
+function listMatches(text: string, patterns: readonly RegExp[]): readonly Secret[] {
+  const matches = patterns.flatMap((pattern) => [...text.matchAll(pattern)]);
   return matches.map(({ groups }) => groups as unknown as Secret);
 }
 
-/** A value that could be an ordinary word or name matches only after its name. Any other matches anywhere. */
+/** A value matches anywhere, but a word or a number only as a whole. One that is no real secret matches only after its name. */
 function toPattern({ name, value }: Secret): string {
   const inQuotes = value.replaceAll("'", String.raw`'\''`);
   // A word with a line break is quoted as `$'\012…'`.
@@ -90,6 +113,9 @@ function toPattern({ name, value }: Secret): string {
   const spellings = [inQuotes, inEscapedQuotes, JSON.stringify(value).slice(1, -1), value];
   const anySpelling = `(?:${spellings.map((one) => RegExp.escape(one)).join('|')})`;
 
-  if (!ordinaryText.test(value) && !aboutSecret.test(name)) return anySpelling;
-  return String.raw`(?<=(?<![A-Za-z_])${RegExp.escape(name)}(?:\W|\\\d{3}){1,12})${anySpelling}(?!\w)`;
+  const afterName = String.raw`(?<=(?<![A-Za-z_])${RegExp.escape(name)}(?:\W|\\\d{3}){0,12})${anySpelling}(?!\w)`;
+  if (guessableValue.test(value) || aboutSecret.test(name)) return afterName;
+  return mayBeOrdinary(value)
+    ? String.raw`${afterName}|(?<![A-Za-z\d])${anySpelling}(?![A-Za-z\d])`
+    : anySpelling;
 }

@@ -20,6 +20,12 @@ test.for([
   [`psql -c "alter role a password 'x'"`, `psql -c "alter role a password '…'"`],
   ['env DB_PASS=x API_KEY=y BYPASS=1 app', 'env DB_PASS=… API_KEY=… BYPASS=1 app'],
   ["app 'me:x@(db:3306)/shop'", "app 'me:…@(db:3306)/shop'"],
+  ['git clone https://x@h/a', 'git clone https://…@h/a'],
+  ['/usr/bin/mysql -P3306 -uroot -px shop', '/usr/bin/mysql -P3306 -uroot -p… shop'],
+  [`sh -c 'mysqldump -p"a b" shop; mkdir -p x'`, `sh -c 'mysqldump -p"…" shop; mkdir -p x'`],
+  ["redis-cli -p 6380 -a 'a b' ping", "redis-cli -p 6380 -a '…' ping"],
+  ["run --setup 'valkey-cli --pass x' -- ls -a y", "run --setup 'valkey-cli --pass …' -- ls -a y"],
+  ["curl -su me:x --user='you:y' h", "curl -su me:… --user='you:…' h"],
   ['app amqp://me:x@h', 'app amqp://me@h'],
 ] as const)('%s is written as %s', ([line, written]) => {
   expect(hideSecrets(line)).toBe(written);
@@ -29,6 +35,9 @@ test.for([
 test.for([
   'npm run token:refresh',
   'app token 5',
+  'run --engine mysql -- go test ./mysql -parallel 4',
+  'mysql -p shop',
+  'docker run -u 1000:1000 app',
   'up --config password_encryption=md5',
   'app --no-password --fast',
   `sh -c 'PGPASSWORD=$PW app --token "$T"'`,
@@ -50,5 +59,17 @@ test('output loses a distinctive secret anywhere, and keeps ordinary words and d
   ]);
   expect(hide('Tulip42 supersecret failed the test of app_keys with token=5')).toBe(
     '… … failed the test of app_keys with token=5',
+  );
+});
+
+test.for([
+  'DB_PASSWORD=sunshine app',
+  'mysql -psunshine',
+  'curl -u me:sunshine h',
+  'app amqp://me:sunshine@h',
+  'curl https://sunshine@h',
+])('the output of %s loses a secret that is a plain word', (line) => {
+  expect(hideSecrets(line, 'denied for "sunshine", not for sunshines')).toBe(
+    'denied for "…", not for sunshines',
   );
 });
