@@ -40,6 +40,13 @@ describe('the catalogue', () => {
     expect(labNames(course)).toEqual(['a']);
   });
 
+  test('a README is a script of a suite only if it has a block of replab', () => {
+    const dir = folder(['a.md', 'README.md']);
+    mkdirSync(join(dir, 'deep'));
+    writeFileSync(join(dir, 'deep/README.md'), 'Try it:\n\n```sh\nreplab up\n```');
+    expect(suiteNames(dir)).toEqual(['README', 'a']);
+  });
+
   test('opens one by its name or its file, with a guess at what was meant', () => {
     const dir = folder(['stale-reads.md']);
     expect(openLab(dir, 'stale-reads')).toMatchObject({ name: 'stale-reads' });
@@ -112,7 +119,8 @@ describe('the catalogue', () => {
     ['console', '$ kill n1; heal', true],
     ['fish', 'get x | grep 2', true],
     ['sql', 'UPDATE a\nSET balance = 5\nset b = 1', false],
-    ['replabb', 'kill n2 --forse', true],
+    ['replabb', 'kil n2', true],
+    ['zsh', 'get x > out.txt', true],
     ['sql', 'sql "update t set a = 1"', true],
     ['sql', 'status text', false],
     ['python', 'log = []', false],
@@ -121,6 +129,9 @@ describe('the catalogue', () => {
     ['redis', 'SET x 1\nGET x', false],
     ['text', '```\n1. Crash it:\n\n       kill n2\n```text', true],
     ['text', '```\n1. `kill n2`\n```text', true],
+    ['text', '```\n1. failover\n```text', true],
+    ['text', '```\n- `heal`\n```text', true],
+    ['text', '```\n- failover\n- lag\n```text', false],
     ['text', '```\nWe then\nkill n2 and wait\n```text', false],
   ] as const)(
     'in a block of %s, %j is a command that would not run: %s',

@@ -46,6 +46,9 @@ export function labAndScriptNames(dir: string): readonly string[] {
 export function suiteNames(dir: string): readonly string[] {
   const names = new Set<string>();
   for (const folder of listFolders(dir)) {
+    // A README may show commands for a shell, but a block of replab makes it a script.
+    if (/^ *(```|~~~) *replab/im.test(peekText(findLabFile(join(dir, folder), 'README'))))
+      names.add(join(folder, 'README'));
     for (const name of labAndScriptNames(join(dir, folder))) {
       const file = findLabFile(join(dir, folder), name);
       // `engines/a.md` is a variant of `a.md` if it names its engines, and runs in its place.

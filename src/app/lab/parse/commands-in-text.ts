@@ -37,20 +37,29 @@ const lineMarks = /^(?:[\s>]|[-*+] |\d+[.)] |\[[ xX]\] )*/;
 const programPrefix =
   /^(?:.*?[\s/\\])??replab(?:@\S+)? +(?:(?:-c|--cluster|--timeout|--seed) +\S+ +|-\S+ +)*/i;
 const promptPrefix = /^(?:\S*[$%>] +)?(?:! +)?/;
+const negation = /^(?:[$%] +)?! /;
 
-/** `expect` with an expression in quotes. A sentence may have `expect "x = 1"` by chance, so double quotes need a field or a function. */
+/** `expect` with an expression in quotes. After a subject or "would", it is English if it has no field or function: You would expect "x = 1". */
 const quotedExpect =
-  /\bexpect +(?:--\S+ +\S+ +)*(?:['‘](?=[^'"]*?(?:[=<>$]|\w\.\w))|["“](?=[^'"]*?(?:\$\w|[a-z]\.[a-z]|\w\[)))(?:.*['"’”])?/i;
+  /\bexpect +(?:--\S+ +\S+ +)*(?:['‘](?=[^'"]*?(?:[=<>$]|\w\.\w))|["“](?=[^'"]*?(?:\$\w|[a-z]\.[a-z]|\w\[))|(?<!\b(?:I|you|we|they|would|might|may|to) expect +)["“](?=[^'"]*?[=<>]))(?:.*['"’”])?/i;
+
+const waitForm = String.raw`wait +(?:${Object.keys(conditions).join('|')})(?: +(?:n\d|@|leader|follower)[\w-]*)*`;
 
 /** The other checks, from their name to the end of the line. */
 const checkForms = [
   String.raw`expect +(?:true|false|\S+ *[=<>!]=? *\S+(?: +(?:and|or) .*[=<>].*)?|\w+\.\w\S*)`,
   String.raw`expect-exit +\d.*`,
-  String.raw`wait +(?:${Object.keys(conditions).join('|')})(?: +(?:n\d|@|leader|follower)\S*)*`,
+  String.raw`${waitForm}\S*`,
   String.raw`check(?: +(?:manual|l\d+))?`,
   String.raw`diff(?: +n\d\S*)*`,
 ];
 const wholeCheck = new RegExp(`^(?:${checkForms.join('|')})(?: +(?:--?[a-z]|#).*)?$`, 'i');
+
+/** Checks that are no English, and so need no backticks to be found in a sentence. */
+const plainCheck = new RegExp(
+  String.raw`(?:! )?\b(?:${waitForm}|expect-exit \d+|diff(?: +n\d+)+|(?:diff|check)(?= --)|check (?:manual|l\d+)|(?<=[Rr]un replab )(?:diff|check))\b`,
+  'g',
+);
 
 /** The first sure command of each paragraph, list or block, and the doubtful ones before it. */
 export function findCommandsInText(sections: readonly Section[]): readonly CommandInText[] {
@@ -84,11 +93,14 @@ function listCommands(
       if (fence !== undefined) block = { fence, language: language!.toLowerCase() };
       else if (isCommandInProse(text, opensParagraph) || mentionsCheck(text, running))
         return [...doubtful, here];
-      else doubtful.push(...findListedCommand(here));
+      else doubtful.push(...findListedCommand(here, marked));
     } else if (fence?.startsWith(block.fence) === true) {
       block = null;
+    } else if (closestWord(block.language, ['replab']) !== null) {
+      // Such a block is in a list, or its language is misspelled. Each line is meant to run, even one with a typo.
+      if (/^[^#]/.test(text)) return [...doubtful, here];
     } else if (block.language !== 'text' && readCommand(text) !== null) {
-      if (isSureInBlock(text, block.language)) return [...doubtful, here];
+      if (isSureInBlock(text)) return [...doubtful, here];
       const doubtfulWords = splitFirstCommand(text);
       if (doubtfulWords !== null) doubtful.push({ ...here, doubtfulWords });
     }
@@ -97,16 +109,18 @@ function listCommands(
 }
 
 /** Whether a line that begins with the name of a command can be nothing else, even if it has a typo. */
-function isSureInBlock(line: string, language: string): boolean {
-  const isReplabBlock = closestWord(language, ['replab']) !== null;
-  return isReplabBlock || readCommand(line) !== line || isCheck(line) || /^up( -|$)/.test(line);
+function isSureInBlock(line: string): boolean {
+  return readCommand(line) !== line || isCheck(line) || /^up( -|$)/.test(line);
 }
 
-/** A line of prose such as `1. kill n2` may be a command if it has a node, a number or an option, and has no mark of a sentence. */
-function findListedCommand(here: CommandInText): readonly CommandInText[] {
+/**
+ * A line of prose without the marks of a sentence may be a command if it is a numbered step, is in backticks, or has a node, a number
+ * or an option: `1. failover`, `- kill n2`. A plain `- failover` may be one of a list of topics.
+ */
+function findListedCommand(here: CommandInText, marked: string): readonly CommandInText[] {
   const bare = unwrapCode(here.text);
-  const looksLikeOne =
-    readCommand(bare) === bare && / (?:n?\d|@\w|--\w|leader|follower)/.test(bare) && !isSentence(bare);
+  const hasSign = /^\s*\d+[.)] |^\s*[-*+] `| (?:n?\d|@\w|--\w|leader|follower)/.test(marked);
+  const looksLikeOne = hasSign && readCommand(bare) === bare && !isSentence(bare);
   const doubtfulWords = looksLikeOne ? splitFirstCommand(bare) : null;
   return doubtfulWords === null ? [] : [{ ...here, doubtfulWords }];
 }
@@ -120,9 +134,9 @@ function isSentence(command: string): boolean {
   return /^[A-Z]|[,.:;?!]( |$)|[*`([]| (the|an|and|with|to|of|for|is|it|by)\b/.test(unquoted);
 }
 
-/** The words before `&&`, `|` or `;`. Null for a line that shows another language by its case or its syntax: `GET x`, `set x = 1`. */
+/** The words before `&&`, `|`, `>` or `;`. Null for a line that shows another language by its case or its syntax: `GET x`, `set x = 1`. */
 function splitFirstCommand(line: string): readonly string[] | null {
-  const split = splitWords(line.replace(/(?: &&| \|\|?|;) +\S.*/, ''));
+  const split = splitWords(line.replace(/(?: &&| \|\|?| >>?|;) +\S.*/, ''));
   if (split.type !== 'words' || /^[A-Z]|^[^'"]* = |^\S+ \[/.test(line)) return null;
   return split.words.map(({ text }) => text);
 }
@@ -142,26 +156,31 @@ function isCommandInProse(line: string, opensParagraph: boolean): boolean {
   return (opensParagraph || isCalled || /^[$%] /.test(before)) && !isSentence(command);
 }
 
-/**
- * Whether a sentence has a whole check in it. It may cite a check that the script runs, or explain a command other than `expect`:
- * "`wait caught-up` blocks until …". So those count only after "run" or a colon, or at the end of a clause.
- */
+/** Whether a sentence has a whole check in it, other than one that the script runs. */
 function mentionsCheck(line: string, running: readonly string[]): boolean {
-  const checks = [...line.matchAll(/(?<run>\brun |: )?`(?<span>[^`]+)`(?<end>\.? *$|[.,] )?/gi)]
-    .map(({ groups }) => groups!)
-    .filter(({ span }) => isCheck(span!))
-    .filter(
-      ({ run, span, end }) =>
-        run !== undefined || (span!.includes(' ') && (end !== undefined || /\bexpect/.test(span!))),
-    )
-    .map(({ span }) => readCommand(span!)!);
-
-  // Outside of code, a check may be a clause or a cell of a table: "Step 3: wait caught-up".
   const prose = line.replaceAll(/`[^`]*`/g, '…');
-  const clauses = prose.split(/[:,] +|\|/).map((clause) => clause.trim());
-  const plain = clauses.filter((clause) => /^(?:wait|diff|check) /.test(clause) && isCheck(clause));
-  const mentions = [...checks, ...plain, ...(quotedExpect.exec(prose) ?? [])];
-  return mentions.some((check) => !running.some((text) => text.includes(check)));
+  const mentions = [
+    ...listChecksInCode(line),
+    ...(prose.match(plainCheck) ?? []),
+    ...(quotedExpect.exec(prose) ?? []),
+  ];
+  // A citation may leave out options, such as `--timeout`.
+  return mentions.some((check) => !running.some((text) => `${text} -`.startsWith(`${check} -`)));
+}
+
+/** The checks in backticks, except those that the line explains ("`wait caught-up` blocks until …") or asks about. */
+function listChecksInCode(line: string): readonly string[] {
+  const checks: string[] = [];
+  for (const { groups } of line.matchAll(/(?<run>\brun |: )?`(?<span>[^`]+)`(?=(?<after>.*))/gi)) {
+    const { run, span = '', after = '' } = groups!;
+    const isExplained =
+      /^[ |]+(?:[a-z]{2,}s|is|would|will|can)\b|^[^.]*\?/.test(after) && !/\bexpect/.test(span);
+    // `diff` alone is the name of a command.
+    const isOnlyNamed = !span.includes(' ') || isExplained;
+    if (isCheck(span) && (run !== undefined || !isOnlyNamed))
+      checks.push(`${negation.test(span) ? '! ' : ''}${readCommand(span)!}`);
+  }
+  return checks;
 }
 
 /** `! put x 1` is a check too. */
@@ -169,7 +188,7 @@ function isCheck(line: string): boolean {
   const command = readCommand(line);
   // `Check` or `Diff` alone is a word, as in a list of steps.
   if (command === null || /^[A-Z]\w*$/.test(line)) return false;
-  return /^(?:[$%] +)?! /.test(line) || wholeCheck.test(command) || quotedExpect.exec(command)?.index === 0;
+  return negation.test(line) || wholeCheck.test(command) || quotedExpect.exec(command)?.index === 0;
 }
 
 /** The line from the name of its command on. Null without one, or if it is meant for the reader, as `replab lab run FILE` is. */

@@ -224,8 +224,24 @@ describe('a file of commands is a lab:', () => {
     ['a sentence', "\n\nThen run `replab expect 'last.found'` to see."],
     ['a table', "| check |\n| - |\n| Expect '$count(leaders) = 1' |"],
     ['a heading', "\n\n## expect 'last.found'"],
+    ['a sentence without backticks', '\n\nFinally run replab wait caught-up n9 and see.'],
+    ['a sentence, of one word', '\n\nFinally run replab diff and see.'],
+    ['the middle of a sentence', '\n\nUse `wait caught-up` to see it.'],
+    ['a sentence, in double quotes', '\n\nFinally expect "acked > 100" must hold.'],
   ])('a command in %s would not run, so it is a mistake', ([, text]) => {
     expect(() => linesOf(`\`\`\`replab\nup\n\`\`\`\n${text}`)).toThrow(/s:6 .*only text/);
+  });
+
+  test.for([
+    ['put x 1', '! put x 1', false],
+    ['! wait leader', 'wait leader', false],
+    ['wait caught-up n2', 'wait caught-up', false],
+    ['! put x 1', '! put x 1', true],
+    ['wait caught-up --timeout 5s', 'replab wait caught-up', true],
+  ] as const)('a script that runs `%s` may cite `%s`: %s', ([runs, cited, may]) => {
+    const read = () => linesOf(`\`\`\`replab\nup\n${runs}\n\`\`\`\nThen run \`${cited}\`.`);
+    if (may) expect(read()).toHaveLength(2);
+    else expect(read).toThrow('only text');
   });
 
   test('so it is in a lab with `weak` and `fix`', () => {
