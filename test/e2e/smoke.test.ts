@@ -132,6 +132,8 @@ test('no script passes by a slip, and those with a split brain or a reset link p
     '! put x 2 -c typo': 'mistake',
     '! sql "INSRT INTO t VALUES (1)"': 'mistake',
     'expect \'$count(nodes[id="n11" and role="leader"]) = 0\'': 'mistake',
+    "expect '$exists(options.synk) = false'": 'mistake',
+    '! wait leader --after 9999 --timeout 100ms': 'mistake',
     'isolate n2 --reset': 'inconclusive',
     'isolate n2 --reset\nput x 1': 'passed',
     'partition n1/n2\npromote n2 --force': 'passed',

@@ -67,10 +67,18 @@ test.for([
   ['$count($filter(nodes, function($n) { $n.id = "n11" })) = 0', 'n11'],
   ['$count(faults[id="f2"]) = 0', 'f2'],
   ['$count(nodes[region="eur"]) = 0', 'eur'],
+  ['$count(replicas[shard=7]) = 0', '7'],
+  ['$count(replicas[shard in [0, 2]]) = 0', '2'],
+  ['$exists(options.synk) = false', 'synk'],
+  ['$contains(options.sync, "n") and options.sync = "all" and $count(replicas[shard<7]) = 3', undefined],
+  [
+    'replicas[shard=1][2].keys = 5 and $count(replicas[shard=0]) = 3 and $count(replicas.shard) = 6',
+    undefined,
+  ],
   ['nodes[id="n2" and region="eu"].role = "leader" and faults.id = "f1"', undefined],
   ['last.value != "n7" and $count(last.rows[node="n8"]) = 0 and n9.found', undefined],
 ] as const)('in %s, the unknown name is %s', ([text, name]) => {
-  const known = { node: ['n1', 'n2'], fault: ['f1'], region: ['eu'] };
+  const known = { node: ['n1', 'n2'], fault: ['f1'], region: ['eu'], shard: ['0', '1'], option: ['sync'] };
   expect(findUnknownName(parse(text), known)?.name).toBe(name);
 });
 

@@ -15,6 +15,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
 import { describeSilence, type Snapshot } from '../../../model/snapshot.ts';
+import { shardCount } from '../../../model/shard-view.ts';
 import { listAwaitedNodes } from '../../../cluster/client/expectation/awaited-nodes.ts';
 
 /**
@@ -47,6 +48,7 @@ export async function judgeExpectation(
   let verdict: ExpectationVerdict | null = null;
   let slowed: readonly NodeId[] = [];
   const findReason = async (snapshot: Snapshot): Promise<string | null> => {
+    if (verdict === null) requireKnownNames(expectation, cluster, snapshot);
     verdict = await expectation.judge(snapshot);
     const isTrue = verdict.truth === true;
     const relevant = listAwaitedNodes(expectation.text, snapshot);
@@ -76,8 +78,12 @@ export function compile(
   return refuseInvalid(() => compileExpectation(expression, beside, mode, fields));
 }
 
-/** Throws `no-such-node`, `no-such-fault` or `no-such-region` if the expression names one that the cluster never had. */
-export function requireKnownNames(expression: string, beside: Beside, cluster: ClusterConnection): void {
+/** Throws `no-such-node` or the like if the expression names something that the cluster never had. */
+function requireKnownNames(
+  { text, beside }: Expectation,
+  cluster: ClusterConnection,
+  snapshot: Snapshot,
+): void {
   const read = readRecord(cluster.dir);
   if (read.type !== 'record') return;
   const { nodes, removed = [], nextFault } = read.record;
@@ -91,11 +97,24 @@ export function requireKnownNames(expression: string, beside: Beside, cluster: C
     node: [...ids, ...removed, ...ofResults],
     fault: [...faults, ...ofResults],
     region: regions,
+    shard: Array.from({ length: shardCount(snapshot) }, (_, shard) => String(shard)),
+    option: Object.keys(snapshot.options),
   };
-  const unknown = refuseInvalid(() => findUnknownName(parse(expression), known));
+  const unknown = refuseInvalid(() => findUnknownName(parse(text), known));
   if (unknown === null) return;
 
   const { kind, name } = unknown;
+  if (kind === 'option')
+    throw usageError(
+      'expect',
+      `There is no option "${name}" here; the options are ${known.option.join(', ')}.`,
+    );
+  if (kind === 'shard')
+    throw new ReplabError('no-such-shard', {
+      cluster: cluster.name,
+      shard: Number(name),
+      shards: known.shard.length,
+    });
   if (kind === 'node')
     throw new ReplabError('no-such-node', { cluster: cluster.name, node: name, nodes: ids.join(', ') });
   if (kind === 'fault')

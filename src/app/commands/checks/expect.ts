@@ -16,7 +16,7 @@ export const expectCommand = defineCommand({
     'The assertion is a JSONata expression over the output of `replab status --json`. It can also use saved results: after `replab get x --save r1`, use `r1.value`, `r1.exit` and `r1.outcome`.',
     '`lost.acknowledged` counts the acknowledged writes lost in a leader change. It is a lower bound unless `lost.complete` is true, and it is 0 only if that is certain (see `replab help lost-writes`).',
     'If a running node has missed its probe and could change the result, the command waits for it, and exits with 2 after --timeout. It waits for a node with `disk slow` only for one commit, and then warns that its fields are null.',
-    'The command exits with 0 if the assertion is true, 1 if it is false, 2 if it depends on a comparison with an unknown (null) value, 3 if it uses a field that does not exist, and 4 if it names a node, fault or region that the cluster never had. If `get` has found no key, `last.value = "1"` is false.',
+    'The command exits with 0 if the assertion is true, 1 if it is false, 2 if it depends on a comparison with an unknown (null) value, 3 if it uses a field that does not exist, and 4 if it names a node, fault, region or shard that the cluster never had. If `get` has found no key, `last.value = "1"` is false.',
   ],
   args: { expression: required('EXPRESSION', 'a Boolean JSONata expression') },
   options: {
@@ -44,7 +44,7 @@ export const expectCommand = defineCommand({
   waitMs: ({ options }) => options.within,
   async run(context, { args: { expression }, options }) {
     const endMs = performance.now() + context.timeoutMs;
-    const { compile, requireKnownNames, judgeExpectation: judge } = await import('./expect-judge.ts');
+    const { compile, judgeExpectation: judge } = await import('./expect-judge.ts');
     const { cluster, beside } = await openInputs(context, options.from).catch((error: unknown) => {
       // A mistake in the expression is reported even if there is no cluster to ask.
       if (options.from === null) compile(expression, {}, anyMode);
@@ -57,7 +57,6 @@ export const expectCommand = defineCommand({
         cluster?.spec.mode ?? null,
         cluster?.kind.descriptor.fields,
       );
-      if (cluster !== null) requireKnownNames(expression, beside, cluster);
       context.progress('waiting for the expression to become true');
       const judged = await judge(expectation, cluster, options.within, endMs);
       for (const id of judged.slowed)

@@ -81,7 +81,8 @@ export const waitCommand = defineCommand({
       if (missing !== null) {
         const asked = { cluster: cluster.name, node: nodes[0] ?? null, shard: options.shard };
         // If only the event is missing, the remedy of the condition would not help.
-        const isMet = snapshot.events < options.after && condition(seen(snapshot)) === null;
+        const isEventMissing = snapshot.events < options.after;
+        const isMet = isEventMissing && condition(seen(snapshot)) === null;
         const lag =
           awaitsData.includes(args.condition) && missing.node !== null
             ? lagTrouble(missing.node, snapshot)
@@ -90,6 +91,7 @@ export const waitCommand = defineCommand({
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           ...(shard !== undefined && { shard }),
+          ...(isEventMissing && { isEventMissing }),
           what: `Waiting for ${args.condition}`,
           ...describeLimit(context.timeoutMs),
           detail: lag === null ? missing.text : `${missing.text}; ${lag.because}`,

@@ -87,5 +87,7 @@ export function findObstacle(exit: number, ending: Ending | null, negated: boole
   if (exit === exitCodes.notFound && !absentNow.has(error?.code)) return 'mistake';
 
   const isSqlTypo = error?.code === 'sql-error' && sqlTypos.some((typo) => typo.test(error.what));
-  return negated && (isSqlTypo || untriedErrors.has(error?.code)) ? 'mistake' : null;
+  // `wait --after 9999` times out without a look at its condition.
+  const isUntried = untriedErrors.has(error?.code) || error?.facts['isEventMissing'] === true;
+  return negated && (isSqlTypo || isUntried) ? 'mistake' : null;
 }

@@ -1,5 +1,5 @@
 /**
- * Finds nodes, faults and regions that an expression names, and that the cluster never had. A filter with such a name
+ * Finds nodes, faults, regions, shards and options that an expression names, and that the cluster never had. A filter with such a name
  * matches nothing, so `$count(nodes[id="n11" and role="leader"]) = 0` would be true while n1 leads.
  *
  * A word counts as a name if it looks like one (`"n11" in suspects`, `compared.n11`, `"f9"`), or if it is compared with a
@@ -14,6 +14,8 @@ export interface KnownNames {
   readonly node: readonly string[];
   readonly fault: readonly string[];
   readonly region: readonly string[];
+  readonly shard: readonly string[];
+  readonly option: readonly string[];
 }
 
 export interface UnknownName {
@@ -29,6 +31,8 @@ const nameFields: readonly (readonly [path: RegExp, kind: keyof KnownNames])[] =
   [/\b((nodes|leaders)\.id|node|leader|suspects|writers|holders|links\.to)$/, 'node'],
   [/\bfaults\.id$/, 'fault'],
   [/\bnodes\.region$/, 'region'],
+  [/\.shard$/, 'shard'],
+  [/^\.options\.\*$/, 'option'],
 ];
 
 /** The first unknown name; null if there is none. Throws ExpressionError for a kind of fault that does not exist. */
@@ -51,20 +55,21 @@ function guessKind(word: string): keyof KnownNames | null {
 
 /**
  * The strings of an expression, each with the path that it is compared with: "n3" and `nodes.id` for `nodes[id="n3"]`.
- * Field names count too, because some objects have a field for each node. `context` is the path that a filter applies to.
+ * So does the number of a shard, and the name of a field: `synk` and `options.*` for `options.synk`. `context` is the path that a filter applies to.
  */
 function* listWords(
   node: Node,
   context: string,
   compared: string,
 ): Generator<{ readonly name: string; readonly path: string }> {
-  if (node.type === 'string') yield { name: String(node.value), path: compared };
+  const isShard = node.type === 'number' && compared.endsWith('.shard');
+  if (node.type === 'string' || isShard) yield { name: String(node.value), path: compared };
 
   if (node.type === 'path') {
     let path = context;
     for (const step of node.steps!) {
       // The first field is a saved result, which may have any name.
-      if (step.type === 'name' && path !== '') yield { name: String(step.value), path: `${path}.` };
+      if (step.type === 'name' && path !== '') yield { name: String(step.value), path: `${path}.*` };
       path = extendPath(path, step);
       yield* listWords(step, path, '');
     }

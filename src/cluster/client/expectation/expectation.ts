@@ -18,6 +18,7 @@ import type { ModeFields } from '../../../replication/status/observer.ts';
 /** A checked expression. */
 export interface Expectation {
   readonly text: string;
+  readonly beside: Beside;
   /** `snapshot`: null if and only if the expression was compiled without one. */
   judge(snapshot: Snapshot | null): Promise<ExpectationVerdict>;
 }
@@ -40,7 +41,7 @@ export function compileExpectation(
   if (shape.kind !== 'scalar' || (shape.type !== 'boolean' && shape.type !== 'any')) {
     throw new ExpressionError('the result is a value, not true or false: compare it with something');
   }
-  return { text, judge: (snapshot) => judgeExpression(tree, text, { ...snapshot, ...beside }) };
+  return { text, beside, judge: (snapshot) => judgeExpression(tree, text, { ...snapshot, ...beside }) };
 }
 
 /** `mode`: the mode of the snapshot; null if there is no snapshot. `fields`: those of the mode on its engine. */

@@ -340,7 +340,15 @@ export const clusterErrors = {
 
   // Waiting and judging.
   timeout: defineError<
-    CauseFact | RequestFact | AbortFact | 'what' | 'within' | 'alternative' | 'awaited' | 'withinMs'
+    | CauseFact
+    | RequestFact
+    | AbortFact
+    | 'what'
+    | 'within'
+    | 'alternative'
+    | 'awaited'
+    | 'withinMs'
+    | 'isEventMissing'
   >(
     timeout,
     (f) => `${f.what} took longer than ${f.within}.`,
