@@ -33,7 +33,7 @@ import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
 import type { UsedOptionsFile } from './options-file.ts';
 import type { ParsedCommand } from './parse.ts';
-import { appendLine, logEndedLine, type RunningLine } from './log-line.ts';
+import { logCommandLine, logEndedLine, type RunningLine } from './log-line.ts';
 import { respellOption } from '../commands/line-names.ts';
 import { notePasted } from './pasted-words.ts';
 import { guardHost, trustStyle } from './guard.ts';
@@ -234,7 +234,7 @@ class Line {
         startsPrograms: this.host.isOfLab !== true,
         signal,
         takeSignals: this.host.interrupts.take ?? (() => () => {}),
-        logLine: (cluster) => void (this.running && appendLine(this.running, this.root(), () => cluster)),
+        logLine: (cluster) => void (this.running && logCommandLine(this.running, this.root(), () => cluster)),
         progress: progress.say,
         announce: this.output.json ? () => {} : progress.announce,
         warn: this.host.warn ?? ((sentence) => progress.announce(`warning: ${sentence}`, true)),

@@ -40,10 +40,10 @@ export function logEndedLine(running: RunningLine, root: string, nameCluster: ()
   const isLogged =
     (command.effectCheck !== undefined || readers.includes(name) || words.includes('--restore')) &&
     command.ofOthers !== true;
-  if (isLogged && name !== 'attach') appendLine(running, root, nameCluster);
+  if (isLogged && name !== 'attach') logCommandLine(running, root, nameCluster);
 }
 
-export function appendLine(
+export function logCommandLine(
   { command: { name }, words, rng, isSeedGiven, beganMs, input }: RunningLine,
   root: string,
   nameCluster: () => string | null,

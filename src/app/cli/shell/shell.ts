@@ -4,7 +4,7 @@ import type { ShellResult } from '../../commands/command.ts';
 import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';
-import { isDiskFull } from '../../commands/shared/obstacle.ts';
+import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
 import { verdictOfExit } from '../../lab/verdict.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';
@@ -126,7 +126,7 @@ async function runNegated(words: readonly string[], options: ShellOptions): Prom
 
   const verdict = verdictOfExit(code, true, document);
   if (verdict === 'failed') return exitCodes.violated;
-  return verdict === 'passed' && !isInterruption(code) && !isDiskFull(stateRoot()) ? exitCodes.ok : code;
+  return verdict === 'passed' && !isInterruption(code) && !isOnFullDisk(stateRoot()) ? exitCodes.ok : code;
 }
 
 /** The first Ctrl-C lets the command clean up, the second does not wait for it. */

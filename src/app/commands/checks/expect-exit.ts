@@ -5,7 +5,8 @@ import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
-import { isDiskFull, isMachineError, type Ending } from '../shared/obstacle.ts';
+import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
+import { isMachineError, type CommandEnding } from '../shared/obstacle.ts';
 import { withCompletion, required, UsageError, verbatim } from '../params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
@@ -68,9 +69,9 @@ export const expectExitCommand = defineCommand({
 
 /** A full disk exits with 8, as a rejected write does. But the command was not tried, so it cannot meet an expectation. */
 function rethrowMachineError({ exit, document }: Invoked, root: string): void {
-  const { error } = (document ?? {}) as Ending;
+  const { error } = (document ?? {}) as CommandEnding;
   if (error !== undefined && isMachineError(error)) throw errorFromWire(error.code, error.facts);
-  if (exit !== exitCodes.ok && isDiskFull(root)) throw new ReplabError('disk-full', { path: root });
+  if (exit !== exitCodes.ok && isOnFullDisk(root)) throw new ReplabError('disk-full', { path: root });
 }
 
 function outputIn(style: Style, invoked: Invoked): Pick<Invoked, 'out' | 'err'> {

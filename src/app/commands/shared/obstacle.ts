@@ -6,21 +6,19 @@
  *     ! put x 1 --at n22    exit 4, there is no n22      `mistake`
  *     ! put x 1 --at n2     exit 8, the disk is full     `machine`
  */
-import { statfsSync } from 'node:fs';
 import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Facts } from '../../../cluster/control/message.ts';
-import { tryOr } from '../../../lib/try-or.ts';
 
 export type Obstacle = 'mistake' | 'machine';
 
 /** The fields of a command's JSON document that say how it ended. */
-export interface Ending {
+export interface CommandEnding {
   readonly error?: { readonly code: ErrorCode; readonly what: string; readonly facts: Facts };
   /** From `expect-exit`: the exit code of its command. */
   readonly seen?: number;
   /** From `expect-exit`: the document of its command. */
-  readonly document?: Ending | null;
+  readonly document?: CommandEnding | null;
 }
 
 /** Failures of the machine or of replab's own processes and files. No fault that a script injects causes one. */
@@ -65,17 +63,8 @@ export function isMachineError({
   );
 }
 
-/** A write that fails for lack of space may leave a little of it free. */
-const fullDiskBytes = 1024 * 1024;
-
-/** On a full disk, nodes refuse writes or crash, and their errors look like those of an injected fault. False if `dir` is gone. */
-export function isDiskFull(dir: string): boolean {
-  const disk = tryOr(() => statfsSync(dir), null);
-  return disk !== null && disk.bavail * disk.bsize < fullDiskBytes;
-}
-
 /** Null if the command was tried, whatever its result. `negated`: it stands after `!`. */
-export function findObstacle(exit: number, ending: Ending | null, negated: boolean): Obstacle | null {
+export function findObstacle(exit: number, ending: CommandEnding | null, negated: boolean): Obstacle | null {
   if (exit === exitCodes.ok) return null;
   if (ending?.seen !== undefined) return findObstacle(ending.seen, ending.document ?? null, negated);
 

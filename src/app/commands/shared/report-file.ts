@@ -23,7 +23,7 @@ export function isSlideFile(file: string): boolean {
   return /\.svg$/i.test(file);
 }
 
-function findKind(file: string): OutputKind {
+function findOutputKind(file: string): OutputKind {
   return isSlideFile(file) ? 'slide' : 'HTML report';
 }
 
@@ -49,7 +49,7 @@ function requireReportFile(command: string, file: string): void {
       `The name of a page ends in .html, and that of a slide in .svg. ${file} does neither.${advice}`,
     );
   }
-  checkOutput(command, file, findKind(file));
+  checkOutput(command, file, findOutputKind(file));
 }
 
 /** Writes a page of all runs, or a slide of the first. Throws `usage` if that has no such scene. */
@@ -65,7 +65,7 @@ export async function writeReportFile(
     scene: WrittenReport['scene'],
     remark: string,
   ): Promise<WrittenReport> => {
-    await writeOutput(command, file, findKind(file), text, signal);
+    await writeOutput(command, file, findOutputKind(file), text, signal);
     const bytes = Buffer.byteLength(text);
     return { bytes, scene, line: escapeControls(`wrote ${file} (${describeBytes(bytes)}): ${remark}`) };
   };

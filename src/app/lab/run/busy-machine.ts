@@ -3,7 +3,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Invoked } from '../../commands/command.ts';
-import type { Ending } from '../../commands/shared/obstacle.ts';
+import type { CommandEnding } from '../../commands/shared/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 import { keptNames, listCheckedFields } from '../parse/saved-names.ts';
 import type { LabVerdict } from '../verdict.ts';
@@ -79,7 +79,7 @@ export class BusyWatch {
 
   /** False for a result that a quiet machine would give too. Advice to try again would teach people to retry real failures. */
   mayDependOnTime(line: CommandLine, { exit, document }: Invoked): boolean {
-    const { error } = (document ?? {}) as Ending;
+    const { error } = (document ?? {}) as CommandEnding;
     if (error !== undefined) return !requestError.test(error.code);
     if (line.words[0] !== 'expect') return !this.#isSequential || exit > exitCodes.violated;
 

@@ -1,6 +1,6 @@
 import type { FaultView, HitView, LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { faultKinds } from '../../../faults/faults.ts';
-import type { Ending } from '../../commands/shared/obstacle.ts';
+import type { CommandEnding } from '../../commands/shared/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 
 /** A fault that a lab injected. */
@@ -73,7 +73,7 @@ export class FaultWatch {
     this.#recordRequest(words, document ?? {});
   }
 
-  #recordRequest(words: readonly string[], result: Ending & { readonly node?: string }): void {
+  #recordRequest(words: readonly string[], result: CommandEnding & { readonly node?: string }): void {
     const { error } = result.document ?? result;
     if (error !== undefined && unreachedError.test(error.code)) {
       // A link to a node that is down or paused is not what has stopped the request.

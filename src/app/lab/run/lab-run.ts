@@ -10,7 +10,7 @@ import { readSaved } from '../../../cluster/state/saved-results.ts';
 import { clusterDir, makePrivateDir, removeTree } from '../../../cluster/state/state-dir.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { Elsewhere, Invoked } from '../../commands/command.ts';
-import { isDiskFull } from '../../commands/shared/obstacle.ts';
+import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
 import { fieldsInWord, listCheckedFields } from '../parse/saved-names.ts';
@@ -178,7 +178,7 @@ export class LabRun {
     const verdict = isThin(document) ? 'inconclusive' : verdictOfExit(exit, negated, document);
     if (verdict === 'interrupted' || verdict === 'not-run') return { verdict };
 
-    if (exit !== exitCodes.ok && verdict !== 'mistake' && isDiskFull(this.runDir.dir))
+    if (exit !== exitCodes.ok && verdict !== 'mistake' && isOnFullDisk(this.runDir.dir))
       return { verdict: 'not-run', remark: fullDisk };
 
     if (negated && verdict === 'failed') return { verdict, remark: unexpectedSuccess };

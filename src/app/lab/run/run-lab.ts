@@ -1,4 +1,4 @@
-import { isDiskFull } from '../../commands/shared/obstacle.ts';
+import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
 import type { FaultyLab } from '../catalogue.ts';
 import { proveTasks } from '../exercises/prove-tasks.ts';
 import { chaptersOf, type Chapter, type CommandLine, type Lab, type LabHead } from '../lab.ts';
@@ -79,7 +79,7 @@ export async function runLab(lab: Lab, options: LabRunOptions): Promise<LabResul
   });
   const verdict = options.signal.aborted ? 'interrupted' : worst(steps.map((step) => step.verdict));
   const hasFailed = verdict !== 'passed' && verdict !== 'interrupted';
-  const keep = (options.keep || (hasFailed && options.keepsFailures)) && !isDiskFull(run.runDir.dir);
+  const keep = (options.keep || (hasFailed && options.keepsFailures)) && !isOnFullDisk(run.runDir.dir);
   const { measures, findings } = chapterRun;
   const result = { lab, seed: options.seed, steps, explained, measures, findings, again: options.again };
   const ms = Math.round(performance.now() - began);

@@ -1,5 +1,5 @@
 import type { Invoked } from '../../commands/command.ts';
-import type { Ending } from '../../commands/shared/obstacle.ts';
+import type { CommandEnding } from '../../commands/shared/obstacle.ts';
 import type { LabStep } from './lab-run.ts';
 import { hideFolder } from './run-dir.ts';
 
@@ -35,7 +35,7 @@ interface Refusal {
 
 /** Why a command failed, in one line: its error, or else the first line of its output. */
 export function describeFailure({ document, out, err }: Invoked, runDir: string): string {
-  const { error } = (document ?? {}) as Ending;
+  const { error } = (document ?? {}) as CommandEnding;
   return hideFolder((error?.what ?? (out || err)).trim().split('\n')[0]!, runDir);
 }
 
