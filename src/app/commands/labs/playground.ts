@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
@@ -33,7 +33,7 @@ export const playgroundCommand = defineCommand({
     // A browser shows a file as a page only if its name says so.
     if (!/\.html?$/i.test(file))
       throw usageError('playground', `The name of a page ends in .html, and ${file} does not.`);
-    const replaced = existsSync(file);
+    const replaced = statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
     const html = await readBuilt('playground.html');
     await writeOutput('playground', file, 'playground', html, signal);
