@@ -70,6 +70,7 @@ test.for([
   ['$count(replicas[shard=7]) = 0', '7'],
   ['$count(replicas[shard in [0, 2]]) = 0', '2'],
   ['$exists(options.synk) = false', 'synk'],
+  ['$exists(replicas[shard = $count(nodes) - 2])', undefined],
   ['$contains(options.sync, "n") and options.sync = "all" and $count(replicas[shard<7]) = 3', undefined],
   [
     'replicas[shard=1][2].keys = 5 and $count(replicas[shard=0]) = 3 and $count(replicas.shard) = 6',

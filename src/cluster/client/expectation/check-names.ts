@@ -1,6 +1,6 @@
 /**
- * Finds nodes, faults, regions, shards and options that an expression names, and that the cluster never had. A filter with such a name
- * matches nothing, so `$count(nodes[id="n11" and role="leader"]) = 0` would be true while n1 leads.
+ * Finds nodes, faults, regions, shards and options that an expression names, and that the cluster never had. A filter with
+ * such a name matches nothing, so `$count(nodes[id="n11" and role="leader"]) = 0` would be true while n1 leads.
  *
  * A word counts as a name if it looks like one (`"n11" in suspects`, `compared.n11`, `"f9"`), or if it is compared with a
  * field that holds one (`nodes[id="node1"]`). The user's own data are exempt: `last.value = "n11"`.
@@ -55,7 +55,8 @@ function guessKind(word: string): keyof KnownNames | null {
 
 /**
  * The strings of an expression, each with the path that it is compared with: "n3" and `nodes.id` for `nodes[id="n3"]`.
- * So does the number of a shard, and the name of a field: `synk` and `options.*` for `options.synk`. `context` is the path that a filter applies to.
+ * The number of a shard counts too, and so does the name of a field: `synk` and `options.*` for `options.synk`.
+ * `context` is the path that a filter applies to.
  */
 function* listWords(
   node: Node,
@@ -81,7 +82,9 @@ function* listWords(
   const operandPath = operand?.steps!.reduce(extendPath, context);
   const isComparison = node.type === 'binary' && ['=', '!=', 'in'].includes(String(node.value));
   // A function may take a part of a name, as in `$contains(id, "1")`, so its path does not end with the field.
-  const inner = operandPath === undefined ? compared : isComparison ? operandPath : `${operandPath}.`;
+  const ofOperand = isComparison ? operandPath : operandPath && `${operandPath}.`;
+  // The items of a list are compared with the path too, but not the 1 of `shard = $count(health.shards) - 1`.
+  const inner = ofOperand ?? (node.type === 'binary' ? `${compared}.` : compared);
   for (const part of parts) yield* listWords(part, context, inner);
 }
 
