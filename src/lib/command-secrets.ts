@@ -1,5 +1,5 @@
 /**
- * Keeps the secrets of a user's command out of the files that replab writes. A secret is known by its name:
+ * Keeps the secrets of a user's command out of the files that replab writes. A secret is known by its name or place:
  *
  *     command   sh -c 'PGPASSWORD=test psql' --api-token Tulip42
  *     text      PGPASSWORD=test failed the test with Tulip42
