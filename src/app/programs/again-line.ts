@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { shortenToCells } from '../../lib/cells.ts';
+import { createSecretHider } from '../../lib/command-secrets.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { ProgramHost } from './host.ts';
@@ -32,8 +33,9 @@ export function formatAgain(
   return `${typed?.calledAs() ?? 'replab'} ${name} ${[...words, ...program].map(quoteWord).join(' ')}`;
 }
 
-/** A short name for a heading, such as `node app.js`. Hide the passwords first, because this truncates the command. */
-export function nameProgram([program = '', ...args]: readonly string[]): string {
+/** A short name for a heading, such as `node app.js`. It hides secrets first, because a truncated one would not be recognized. */
+export function nameProgram(command: readonly string[]): string {
+  const [program = '', ...args] = command.map(createSecretHider(command));
   const isShellLine = /^(?:ba|da|z)?sh$/.test(basename(program)) && /^-\w*c$/.test(args[0] ?? '');
   const words = isShellLine
     ? args.slice(1, 2)

@@ -198,6 +198,7 @@ test.each([
 });
 
 test.for([
+  [['curl', `https://${'t0ken'.repeat(8)}@host`], 'curl https://…@host'],
   [['/usr/bin/node', '/srv/shop/app.js'], 'node app.js'],
   [['sh', '-ec', 'PGPASSWORD="a b" npm test'], 'npm test'],
   [['./publish', '-c', 'conf.yml', '--db-password', 'x'], './publish -c conf.yml'],
