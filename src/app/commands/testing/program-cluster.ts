@@ -31,7 +31,7 @@ import { refuseProgramInLab } from '../clusters/setup-command.ts';
 import { asksForBaseline, endStarted, type StartedCluster } from '../clusters/start-cluster.ts';
 import type { StartValues } from '../clusters/up-options.ts';
 import { listStores } from '../clusters/second-store.ts';
-import { isChecked } from '../clusters/check-option.ts';
+import { isChecked, isNamed } from '../clusters/check-option.ts';
 import { guardDatabase } from '../clusters/guard-database.ts';
 import { startStores } from './start-stores.ts';
 
@@ -67,6 +67,7 @@ export async function hostProgram(
     hideSecrets,
     givesNodeAddresses: options.env.some(namesNodes),
     isChecked: (name) => isChecked(options, name),
+    isNamed: (name) => isNamed(options, name),
     start: (name, prepare, stop) =>
       startForProgram({ ...context, cluster: name }, command, options, hideSecrets, prepare, stop),
   };

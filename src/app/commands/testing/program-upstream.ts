@@ -18,7 +18,7 @@ import { drillScenarios, listChecked } from '../../programs/drill/scenarios.ts';
 import { readUpstream, type UpstreamAddress } from '../../programs/drill/upstream-address.ts';
 import type { CheckName } from '../../programs/host.ts';
 import { isSchemeOf } from '../../project/connection-strings.ts';
-import { isChecked } from '../clusters/check-option.ts';
+import { isChecked, isNamed } from '../clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
 import { guardDatabase } from '../clusters/guard-database.ts';
 import type { Context } from '../command.ts';
@@ -52,6 +52,7 @@ export async function hostUpstream(
     hideSecrets: createProgramHider(context, program.command, options),
     givesNodeAddresses: false,
     isChecked: (name) => isChecked(options, name) && !ignored.includes(name),
+    isNamed: (name) => isNamed(options, name),
     start: (name) => openUpstream(context, name, address, named),
   };
 }
