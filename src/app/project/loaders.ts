@@ -46,8 +46,8 @@ interface Reading extends Pick<Loader, 'title' | 'advice'> {
 /** Each row has a pattern for the name of a program, or for a whole assignment. */
 const loaders: readonly (readonly [RegExp, (call: Call) => Reading | null])[] = [
   [/^env-cmd(?:\.js|@.*)?$/, readEnvCmd],
-  [/^dotenv(?:x|-cli)?(?:@.*)?$/, readDotenv],
-  [/^dotenv_(?:config_override=|override=(?!false$|0$))/i, readOverrideVariable],
+  [/^(?:dotenv(?:x|-cli)?|dx)(?:@.*)?$/, readDotenv],
+  [/^dotenv_(?:config_)?override=/i, readOverrideVariable],
   [/^(?:foreman|honcho)$/, readProcfileRunner],
   [/^pipenv$/, readPipenv],
   [/^(?:source|\.)$/, readSource],
@@ -107,7 +107,7 @@ function readEnvCmd({ args }: Call): Reading | null {
 }
 
 /**
- * Five programs have this name. The safe ones, and dotenvx, override only with an option.
+ * Five programs have this name. The safe ones, and dotenvx with its short name dx, override only with an option.
  *
  *     dotenv run      python-dotenv overrides, unless it has --no-override; npm's dotenv is safe
  *     dotenv COMMAND  Python's dotenv-cli overrides; npm's dotenv-cli and Ruby's dotenv are safe
@@ -118,7 +118,9 @@ function readDotenv({ step, word, before, args }: Call): Reading | null {
   const files = listFiles(options, '-f', '--file', '-e', '--env-file', '--dotenv').filter(
     (file) => !/^true$|=/.test(file),
   );
-  const flag = options.find((one) => ['-o', '--override', '--overload', '--overwrite'].includes(one));
+  const flag = options
+    .map((one) => one.split('=')[0]!)
+    .find((one) => ['-o', '--override', '--overload', '--overwrite'].includes(one));
   if (flag !== undefined) {
     const certainty = flag === '--overwrite' ? 'main-step' : 'certain';
     return { title: `\`dotenv ${flag}\``, files, advice: `leave out ${flag}`, certainty };
@@ -129,7 +131,7 @@ function readDotenv({ step, word, before, args }: Call): Reading | null {
 
   if (options.includes('run')) {
     // Only a script finds the programs of its packages.
-    const hasPackage = (step.script?.manifest ?? readManifest(step.directory)).packages.has('dotenv');
+    const hasPackage = dependsOnDotenv(step);
     if (hasPackage && step.script !== null) return null;
     const advice = "if it is python-dotenv's, use `dotenv run --no-override`";
     return { title: '`dotenv run`', files, advice, certainty: hasPackage ? 'possible' : 'certain' };
@@ -140,13 +142,30 @@ function readDotenv({ step, word, before, args }: Call): Reading | null {
   return { title: 'dotenv', files, advice, certainty: 'possible' };
 }
 
-/** npm's dotenv takes its options from the environment, or from the arguments of `node -r dotenv/config`. */
-function readOverrideVariable({ word, variables }: Call): Reading {
-  const name = word.split('=')[0]!;
+/**
+ * Only npm's dotenv has these switches; dotenvx and dotenv-cli ignore them. What overrides depends on its version:
+ *
+ *                                                version 17   version 18
+ *     DOTENV_CONFIG_OVERRIDE=true                yes          yes
+ *     DOTENV_CONFIG_OVERRIDE=false               yes          no
+ *     DOTENV_OVERRIDE=true                       no           yes
+ *     DOTENV_OVERRIDE=false                      no           no
+ *     the argument dotenv_config_override=true   yes          no
+ */
+function readOverrideVariable({ step, word, variables }: Call): Reading | null {
+  const [name = '', value = ''] = word.split('=');
+  const isOff = /^(?:false|0|no|off|)$/i.test(value);
+  if (isOff && name === 'DOTENV_OVERRIDE') return null;
+
   const path = variables['DOTENV_PATH'] ?? variables['DOTENV_CONFIG_PATH'] ?? variables['dotenv_config_path'];
-  // Versions before 18 ignore DOTENV_OVERRIDE.
-  const certainty = name === 'DOTENV_OVERRIDE' ? 'main-step' : 'certain';
-  return { title: name, files: path?.split(',') ?? [], advice: `leave out ${name}`, certainty };
+  const reading = { title: name, files: path?.split(',') ?? [], advice: `leave out ${name}` };
+  const usesDotenv = step.words.includes('dotenv/config') || dependsOnDotenv(step);
+  if (isOff || !usesDotenv || name === 'dotenv_config_override') return { ...reading, certainty: 'possible' };
+  return { ...reading, certainty: name === 'DOTENV_OVERRIDE' ? 'main-step' : 'certain' };
+}
+
+function dependsOnDotenv({ script, directory }: Step): boolean {
+  return (script?.manifest ?? readManifest(directory)).packages.has('dotenv');
 }
 
 function readProcfileRunner({ word, args }: Call): Reading | null {
