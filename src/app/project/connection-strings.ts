@@ -77,8 +77,8 @@ const hasPlainLogin = /^(?:jdbc:|[^?@]*@[^?]*\/|[\w+:]+:\/\/[\w.-]*(?::\d+)?\/)/
 export function readParameters(url: string): UrlForm {
   const afterLogin = hasPlainLogin.test(url) ? url : url.slice(url.lastIndexOf('@') + 1);
   const query = /\?([^#]*)/.exec(afterLogin)?.[1] ?? '';
-  // In `${DATABASE_URL:-mysql://db/shop?charset=utf8}`, the brace belongs to the reference.
-  return sortParameters((url.startsWith('${') ? query.replace(/\}$/, '') : query).split('&'));
+  // In a default such as `${DATABASE_URL:-mysql://db/shop?charset=utf8}`, the brace belongs to the reference.
+  return sortParameters(query.replace(/\}{1,9}$/, '').split('&'));
 }
 
 /** The kinds of parameters that only configure the client, and whose values are no secret. Any other is dropped. */

@@ -235,9 +235,22 @@ function findSpringDoubt({ configs, marker, markerText }: FoundFramework): strin
   if (/spring-boot-docker-compose|spring-boot-testcontainers/.test(markerText))
     return `${marker} lets Spring start a container, whose address wins`;
   const urls = [...configs.values()].flatMap((text) => text.match(/\b(?:jdbc|r2dbc):\w/g) ?? []);
-  return urls.length > 1
-    ? 'the configuration of Spring has several database URLs: choose a profile that has only that of spring.datasource'
-    : undefined;
+  if (urls.length > 1)
+    return 'the configuration of Spring has several database URLs: choose a profile that has only that of spring.datasource';
+  if (urls.length === 1 && !configs.values().some((text) => findJdbcKey(text) === 'spring.datasource.url'))
+    return 'the database URL of Spring is not in spring.datasource.url, the only property that replab replaces: move it there, or map its own variable under env';
+  return undefined;
+}
+
+/** The full name of the first property with a JDBC URL, in a properties file or in YAML that nests its keys by indentation. */
+function findJdbcKey(config: string): string | undefined {
+  const nested: { depth: number; key: string }[] = [];
+  for (const [, indent = '', key = '', value = ''] of config.matchAll(/^( *)([\w.-]+) *[:=](.*)/gm)) {
+    while (nested.length > 0 && nested.at(-1)!.depth >= indent.length) nested.pop();
+    nested.push({ depth: indent.length, key });
+    if (value.includes('jdbc:')) return nested.map((one) => one.key).join('.');
+  }
+  return undefined;
 }
 
 /** These variables win over `spring.datasource.*` of any profile. */

@@ -38,6 +38,11 @@ const django = (imported: string) => ({
   'shop/settings/dev.py': `from .${imported} import *`,
   'shop/settings/base.py': 'environ["DATABASE_URL"]',
 });
+const spring = (extension: string, config: string) => ({
+  'pom.xml': 'org.springframework.boot',
+  mvnw: '',
+  [`src/main/resources/application.${extension}`]: config,
+});
 const url = { '.env': 'DATABASE_URL=postgres://me:hunter2@localhost/shop' };
 
 test.for<[string, Record<string, string>, string[], RegExp]>([
@@ -245,13 +250,13 @@ test.for<[string, Record<string, string>, string[]]>([
   ],
   [
     'Spring with a URL for Flyway',
-    {
-      'pom.xml': 'org.springframework.boot',
-      mvnw: '',
-      'src/main/resources/application.yml':
-        'datasource: { url: jdbc:mysql://h/a }\nflyway: { url: jdbc:mysql://h/a }',
-    },
+    spring('yml', 'datasource: { url: jdbc:mysql://h/a }\nflyway: { url: jdbc:mysql://h/a }'),
     ['# test: ./mvnw test'],
+  ],
+  [
+    'Spring with its URL in a placeholder',
+    spring('properties', 'spring.datasource.url=${JDBC_URL:jdbc:postgresql://h/a?currentSchema=app}'),
+    ['env: SPRING_DATASOURCE_URL=jdbc,postgresql://?currentSchema=app', 'test: ./mvnw test'],
   ],
   ['Django, whose default settings import the variables', django('base'), ['test: python3 manage.py test']],
   ['Django, of which only other settings read them', django('secrets'), ['# test: python3 manage.py test']],
@@ -304,6 +309,19 @@ test.for<[string, Record<string, string>, string[]]>([
   ],
 ])('init knows %s', async ([, files, expected]) => {
   expect((await detect(files)).lines).toEqual(expect.arrayContaining(expected));
+});
+
+test.for([
+  ['properties', 'spring.datasource.hikari.jdbc-url=URL', false],
+  ['properties', 'app.datasource.url=URL', false],
+  ['properties', 'spring.datasource.url=${DB_URL}\nspring.flyway.url=URL', false],
+  ['yml', 'spring:\n  datasource:\n    url: ${DB_URL}\n  flyway:\n    url: URL', false],
+  ['yml', 'v: @version@\n---\nspring:\n  datasource:\n    hikari:\n      a: 1\n    url: "URL"', true],
+  ['yml', 'spring.datasource:\r\n  url: URL\r\n', true],
+] as const)('with the %s %j, the commands of Spring are active: %s', async ([extension, text, isActive]) => {
+  const { lines, reasons } = await detect(spring(extension, text.replace(/\bURL/, 'jdbc:mysql://h/a')));
+  expect(lines.includes('test: ./mvnw test')).toBe(isActive);
+  expect(reasons.includes('is not in spring.datasource.url')).toBe(!isActive);
 });
 
 test.for([
