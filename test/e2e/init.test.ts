@@ -180,7 +180,11 @@ test.for<[Record<string, string>, object, RegExp]>([
     { engine: 'postgres', init: 'migrations' },
     /^$/,
   ],
-  [{ ...prisma, 'compose.yml': compose('mysql') }, { engine: 'mysql' }, /cannot load into MySQL/],
+  [
+    { ...prisma, 'compose.yml': compose('mysql') },
+    { init: 'prisma/migrations' },
+    /The project has mysql and postgres/,
+  ],
   [
     { ...prisma, 'db/clickhouse/migrations/1_a.sql': '' },
     { engine: 'postgres', init: 'prisma/migrations' },

@@ -5,6 +5,8 @@
  * 1. the one that `docker compose up` starts;
  * 2. the one of another Compose file, or of an inactive profile;
  * 3. the one that Prisma, Drizzle, the URLs or a variable such as DB_CLIENT name. They also decide between several images.
+ *
+ * If 3 contradicts 1, the user has to choose: Symfony writes a PostgreSQL service even for a project whose URL names MySQL.
  */
 import { dirname } from 'node:path';
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
@@ -78,7 +80,8 @@ export function chooseStores(
 ): Readonly<Record<'main' | 'second', Store | undefined>> {
   const [started = [], ...optional] = tiers.map((tier) => tier.flatMap((one) => parseImage(one) ?? []));
   const all = [started, ...optional].flat();
-  const declared = findDeclaredStore(project, variables);
+  const named = listDeclaredStores(project, variables);
+  const declared = pickIfSameEngine(named);
   // Redis is the main store only if nothing suggests another.
   const hasOtherDatabase =
     declared !== undefined ||
@@ -100,8 +103,10 @@ export function chooseStores(
   const foreign = listForeignImages(tiers);
   if (foreign.length > 0) project.warn(suggestUpstream(foreign));
   // Beside such an image, no engine is no surprise.
-  if (main !== undefined || foreign.length === 0 || all.some(isSql))
-    warnOfOthers(project, chosen, all, started);
+  if (main !== undefined || foreign.length === 0 || all.some(isSql)) {
+    const withoutImage = named.filter(({ word }) => !all.some(({ engine }) => isSchemeOf(word, engine)));
+    warnOfOthers(project, chosen, [...all, ...withoutImage], started);
+  }
   // The service that Compose does start may build its image, which init cannot read.
   if (main !== undefined && optional.flat().includes(main) && tiers[0].length > 0)
     project.warn(
@@ -119,7 +124,7 @@ function chooseSqlStore(
   // MariaDB and MySQL share their words, so the image tells more than a URL.
   const agreeing = candidates.filter(({ engine }) => isSchemeOf(declared.word, engine));
   if (agreeing.length > 0) return pickIfSameEngine(agreeing);
-  return composeStartsSql ? pickIfSameEngine(candidates) : declared;
+  return composeStartsSql ? undefined : declared;
 }
 
 function warnOfOthers(
@@ -170,13 +175,13 @@ function suggestUpstream(images: readonly string[]): string {
   return `replab cannot run ${joinWithAnd(images)}. But \`replab drill --upstream\` breaks the connections to your own container: see \`replab help drill-upstream\`.`;
 }
 
-/** Undefined unless the files of Prisma and Drizzle agree on one engine, or else the URLs do, or else the driver variables. */
-function findDeclaredStore(project: Project, { all, inEnvFiles }: ProjectVariables): Store | undefined {
+/** The engines that the files of Prisma and Drizzle name, or else the URLs. Where those do not agree, the driver variables may. */
+function listDeclaredStores(project: Project, { all, inEnvFiles }: ProjectVariables): readonly Store[] {
   const files = project.find(
     /(?:^|\/)(?:migration_lock\.toml|schema\.prisma|_journal\.json|drizzle\.config\.\w+)$/,
   );
   const dialects = files.map((source) => ({ word: readDialect(project.read(source)), source }));
-  if (dialects.some(({ word }) => word !== null)) return pickNamedEngine(dialects);
+  if (dialects.some(({ word }) => word !== null)) return listNamedEngines(dialects);
 
   // Doctrine has one scheme for MySQL and MariaDB, and names the product in a parameter.
   const schemes = all.map(({ value, source }) => ({
@@ -186,13 +191,14 @@ function findDeclaredStore(project: Project, { all, inEnvFiles }: ProjectVariabl
   // The first value of a variable is the user's own, but tests often run on SQLite.
   const ofServer = inEnvFiles.filter(({ source }) => !/test/i.test(source));
   const drivers = Array.from(listDriverChoices(ofServer).values(), ([first]) => first!);
-  return pickNamedEngine(schemes) ?? pickNamedEngine(drivers);
+  const [ofUrls, ofDrivers] = [listNamedEngines(schemes), listNamedEngines(drivers)];
+  return [ofUrls, ofDrivers].find(pickIfSameEngine) ?? ofUrls;
 }
 
 /** Each word is a scheme or a driver. Those of other databases do not count. */
-function pickNamedEngine(
+function listNamedEngines(
   words: readonly { readonly word: string | null; readonly source: string }[],
-): Store | undefined {
+): readonly Store[] {
   const stores: Store[] = [];
   for (const { word, source } of words) {
     const fitting = engines.filter((engine) => hasSql(engine) && isSchemeOf(word ?? '', engine));
@@ -200,7 +206,7 @@ function pickNamedEngine(
     const engine = fitting.find(({ name }) => word!.startsWith(name)) ?? fitting[0];
     if (engine !== undefined) stores.push({ word: engine.name, engine, source });
   }
-  return pickIfSameEngine(stores);
+  return stores;
 }
 
 /** The first store, if all have its engine. */

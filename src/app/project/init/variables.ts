@@ -21,7 +21,9 @@ export function listProjectVariables(
   frameworks: readonly FoundFramework[],
 ): ProjectVariables {
   const { loaded, examples } = listEnvFiles('.', true);
-  const inEnvFiles = [...loaded, ...examples].flatMap((path) => readEnvFile(path, project.warnOfSkippedFile));
+  const inEnvFiles = preferLocal(
+    [...loaded, ...examples].flatMap((path) => readEnvFile(path, project.warnOfSkippedFile)),
+  );
 
   // The variables of a database's own container configure that server, and no program reads them.
   const programs = tiers.flat().filter((service) => parseImage(service) === null);
@@ -42,6 +44,12 @@ export function listProjectVariables(
     inEnvFiles,
     ofOtherImages: toNames(others).difference(toNames(own)),
   };
+}
+
+/** As in Symfony, Next.js and Vite, a value in `.env.local` replaces that in `.env`. So does `.env.test.local` for `.env.test`. */
+function preferLocal(variables: readonly ProjectVariable[]): readonly ProjectVariable[] {
+  const byPlace = new Map(variables.map((variable) => [`${variable.source} ${variable.name}`, variable]));
+  return variables.map((variable) => byPlace.get(`${variable.source}.local ${variable.name}`) ?? variable);
 }
 
 /** It is built here, or its image has the name of the repository. */

@@ -324,6 +324,27 @@ test.for([
   expect(reasons.includes('is not in spring.datasource.url')).toBe(!isActive);
 });
 
+const mysqlUrl = 'DATABASE_URL=mysql://h/a';
+
+test.for<[Record<string, string>, string[], RegExp]>([
+  [{ ...postgres, '.env': mysqlUrl }, [], /cannot tell the database. The project has postgres and mysql/],
+  [{ ...postgres, ...url, '.env.local': mysqlUrl }, [], /The project has postgres and mysql/],
+  [{ ...postgres, ...url, '.env.test': mysqlUrl }, ['engine: postgres'], /also has mysql/],
+  [{ ...compose('mariadb'), '.env': mysqlUrl }, ['engine: mariadb'], /^\s*$/],
+  [
+    { ...url, '.env.docker': mysqlUrl, '.env.local': `${mysqlUrl}?serverVersion=8` },
+    ['engine: mysql', 'env: DATABASE_URL=leader?serverVersion=8'],
+    /^\s*$/,
+  ],
+])(
+  'init compares the URLs with the image, and lets .env.local win: %j',
+  async ([files, expected, reason]) => {
+    const { lines, reasons } = await detect(files);
+    expect(lines).toEqual(expected);
+    expect(reasons).toMatch(reason);
+  },
+);
+
 test.for([
   ['9.1.0', ['engine: valkey@9'], []],
   ['8.1.0', ['engine: valkey', '# engine: valkey@9'], []],
