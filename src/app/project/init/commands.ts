@@ -34,6 +34,9 @@ const databaseClient = /^(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@pri
 const knownProgram =
   /^(?:npm|npx|yarn|pnpm|bun|node|bundle|ruby|rails|puma|python3?|flask|alembic|gunicorn|uvicorn|daphne|hypercorn|pytest|java|php|mix)$/;
 const pytestFile = /(?:^|\/)(?:conftest|test_\w+|\w+_test)\.py$/;
+/** The files that may configure pytest or depend on it. */
+const pytestConfig =
+  /(?:^|\/)(?:conftest\.py|pytest\.(?:ini|toml)|pyproject\.toml|setup\.cfg|tox\.ini|Pipfile)$|requirements.{0,50}\.txt$/;
 /** `db:reset`, `dropdb` and `migrate:refresh`, but not `refresh-views.js` or `--preset`. */
 const dropsTables = /(?<![a-z])(?:reset|drop|fresh)|:refresh/;
 /** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` turn migrations off. */
@@ -114,6 +117,11 @@ function findStepDoubt(project: Project, key: CommandKey, steps: readonly Step[]
   if (!program.includes('/') && !knownProgram.test(program)) return `init cannot tell what ${program} runs`;
   if (program === 'pytest' && project.find(pytestFile).length === 0)
     return 'the project has no file that pytest would collect';
+  if (key === 'test' && first?.words.includes('manage.py')) {
+    const sign = project.find(pytestConfig).find((path) => /pytest|conftest/.test(path + project.read(path)));
+    if (sign !== undefined)
+      return `${sign} suggests pytest, whose test functions manage.py skips: write \`test: pytest\``;
+  }
   return undefined;
 }
 

@@ -259,6 +259,21 @@ test.for<[string, Record<string, string>, string[]]>([
     ['env: SPRING_DATASOURCE_URL=jdbc,postgresql://?currentSchema=app', 'test: ./mvnw test'],
   ],
   ['Django, whose default settings import the variables', django('base'), ['test: python3 manage.py test']],
+  [
+    'Django with pytest.ini',
+    { ...django('base'), 'pytest.ini': '' },
+    ['serve: python3 manage.py runserver --noreload 127.0.0.1:$PORT', '# test: python3 manage.py test'],
+  ],
+  [
+    'Django that depends on pytest',
+    { ...django('base'), 'requirements/dev.txt': 'pytest-django' },
+    ['# test: python3 manage.py test'],
+  ],
+  [
+    'Django without pytest',
+    { ...django('base'), 'pyproject.toml': '[tool.ruff]' },
+    ['test: python3 manage.py test'],
+  ],
   ['Django, of which only other settings read them', django('secrets'), ['# test: python3 manage.py test']],
   [
     'a driver for the tests only',
