@@ -81,10 +81,9 @@ export function chooseStores(
   const [started = [], ...optional] = tiers.map((tier) => tier.flatMap((one) => parseImage(one) ?? []));
   const all = [started, ...optional].flat();
   const named = listDeclaredStores(project, variables);
-  const declared = pickIfSameEngine(named);
   // Redis is the main store only if nothing suggests another.
   const hasOtherDatabase =
-    declared !== undefined ||
+    named.length > 0 ||
     hasFramework ||
     tiers[0].some(({ image }) => image.split(/[^a-z\d]+/).some((word) => foreignWords.includes(word))) ||
     engines.filter(hasSql).some((engine) => mapVariables(variables.all, engine).length > 0);
@@ -93,7 +92,7 @@ export function chooseStores(
   const candidates = usable.map((tier) => tier.filter(isSql)).find((tier) => tier.length > 0) ?? [];
   const main =
     candidates.length > 0 || hasOtherDatabase
-      ? chooseSqlStore(candidates, declared, started.some(isSql))
+      ? chooseSqlStore(candidates, named, started.some(isSql))
       : pickIfSameEngine(usable.find((tier) => tier.length > 0) ?? []);
 
   // Beside a database that Compose starts, a Redis of another file or profile is optional.
@@ -117,14 +116,18 @@ export function chooseStores(
 
 function chooseSqlStore(
   candidates: readonly Store[],
-  declared: Store | undefined,
+  named: readonly Store[],
   composeStartsSql: boolean,
 ): Store | undefined {
-  if (declared === undefined) return pickIfSameEngine(candidates);
+  // The user's own files come before their templates.
+  const [first] = named;
+  if (first === undefined) return pickIfSameEngine(candidates);
   // MariaDB and MySQL share their words, so the image tells more than a URL.
-  const agreeing = candidates.filter(({ engine }) => isSchemeOf(declared.word, engine));
-  if (agreeing.length > 0) return pickIfSameEngine(agreeing);
-  return composeStartsSql ? undefined : declared;
+  const agreeing = candidates.filter(({ engine }) => isSchemeOf(first.word, engine));
+  if (agreeing.length === 0 && composeStartsSql) return undefined;
+
+  if (pickIfSameEngine(named) === undefined) return pickIfSameEngine(candidates);
+  return agreeing.length > 0 ? pickIfSameEngine(agreeing) : first;
 }
 
 function warnOfOthers(

@@ -344,6 +344,7 @@ const mysqlUrl = 'DATABASE_URL=mysql://h/a';
 test.for<[Record<string, string>, string[], RegExp]>([
   [{ ...postgres, '.env': mysqlUrl }, [], /cannot tell the database. The project has postgres and mysql/],
   [{ ...postgres, ...url, '.env.local': mysqlUrl }, [], /The project has postgres and mysql/],
+  [{ ...postgres, '.env': mysqlUrl, '.env.example': url['.env'] }, [], /The project has postgres and mysql/],
   [{ ...postgres, ...url, '.env.test': mysqlUrl }, ['engine: postgres'], /also has mysql/],
   [{ ...compose('mariadb'), '.env': mysqlUrl }, ['engine: mariadb'], /^\s*$/],
   [
