@@ -25,7 +25,7 @@ import { mapVariables } from '../database-variables.ts';
 import { listDriverChoices } from '../driver-variables.ts';
 import { listDirectoriesUpToRoot } from '../project-paths.ts';
 import { foreignServers, foreignWords } from '../variable-names.ts';
-import { listDefaultFiles, readServices, type ComposeService } from './compose.ts';
+import { listDefaultFiles, readServices, type ComposeService } from '../compose.ts';
 import { readDialect } from './migrations.ts';
 import type { Project } from './project.ts';
 import type { ProjectVariables } from './variables.ts';

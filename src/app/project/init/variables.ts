@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from '../env-files.ts';
-import type { ComposeService } from './compose.ts';
+import type { ComposeService } from '../compose.ts';
 import { listFrameworkVariables, type FoundFramework } from './frameworks.ts';
 import type { Project } from './project.ts';
 import { parseImage, type ServiceTiers } from './stores.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { listDefaultFiles, readServices } from '../../../../src/app/project/init/compose.ts';
+import { listDefaultFiles, readServices } from '../../../../src/app/project/compose.ts';
 import { Project as InitProject } from '../../../../src/app/project/init/project.ts';
 import { readServiceTiers } from '../../../../src/app/project/init/stores.ts';
 import { installed } from '../../../support/installed.ts';

@@ -11,12 +11,12 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isAlias, isNode, isScalar, Pair, Scalar, visit, YAMLSeq, type Document, type Node } from 'yaml';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { readUserYaml } from '../../../cluster/user-files/yaml.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { tryOr } from '../../../lib/try-or.ts';
-import { readEnvFile, type ProjectVariable } from '../env-files.ts';
-import { locate } from '../project-paths.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { readUserYaml } from '../../cluster/user-files/yaml.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import { readEnvFile, type ProjectVariable } from './env-files.ts';
+import { locate } from './project-paths.ts';
 
 export interface ComposeService {
   readonly image: string;
