@@ -4,9 +4,9 @@
  * through node:ffi.
  */
 import { once } from 'node:events';
-import type * as Ffi from 'node:ffi';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { tryOr } from '../../lib/try-or.ts';
+import { loadFfi } from './ffi.ts';
 import { within } from './poll.ts';
 import { hasProc } from './proc.ts';
 import { readTcpRows } from './tcp-table.ts';
@@ -29,7 +29,7 @@ const unackedWord = 6;
 /** Throws unless `whyNoPacketLoss` gives null. */
 export function loadPacketFilter(): PacketFilter {
   // The symbols of the running program include those of its C library, whether that is glibc or musl.
-  const { setsockopt, getsockopt } = loadFfi().dlopen(null, {
+  const { setsockopt, getsockopt } = loadFfi()!.dlopen(null, {
     setsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' },
     getsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'pointer'], return: 'i32' },
   }).functions;
@@ -49,17 +49,6 @@ export function loadPacketFilter(): PacketFilter {
       return info[unackedWord] === 0;
     },
   };
-}
-
-/** The module warns that it is experimental while it loads. The load is synchronous, so no other warning is lost. */
-function loadFfi(): typeof Ffi {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return process.getBuiltinModule('node:ffi');
-  } finally {
-    process.emitWarning = emitWarning;
-  }
 }
 
 /** A clause; null if this system can drop packets. */

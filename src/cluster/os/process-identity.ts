@@ -72,7 +72,7 @@ export function stopBeforeKill(identity: ProcessIdentity): void {
   killIdentity(identity, 'SIGSTOP');
 }
 
-export function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
+export function hasExited({ exitCode, signalCode }: Pick<ChildProcess, 'exitCode' | 'signalCode'>): boolean {
   return (exitCode ?? signalCode) !== null;
 }
 
