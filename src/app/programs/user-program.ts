@@ -14,6 +14,7 @@ import { messageOf } from '../../lib/text.ts';
 import { ownFile } from '../../cluster/os/own-files.ts';
 import { guardedMark } from './processes/group-guard.ts';
 import { hasOwnGroup, ProgramTree, type ProgramScope } from './processes/program-tree.ts';
+import { closedPortsVariable, spawnRestricted } from './processes/restricted-spawn.ts';
 
 /** Its value finds the processes of a program, also those whose parent has ended. */
 const programMarkVariable = 'REPLAB_PROGRAM';
@@ -77,8 +78,12 @@ export function startUserProgram(
   for (const [name, value] of Object.entries(variables)) env[name] = value ?? undefined;
   // The guard of a group finds children by their parent, so the kernel must not end that first.
   const [file, ...args] = detached ? words : [...(parentDeathCommand() ?? []), ...words];
+  const options = { env, stdio, detached };
+  const closedPorts = variables[closedPortsVariable];
   // Not execa, which takes longer to load than a short program takes to run.
-  const child = spawn(file!, args, { env, stdio, detached });
+  const child = closedPorts
+    ? spawnRestricted(closedPorts, file!, args, options)
+    : spawn(file!, args, options);
   const tree = new ProgramTree(child, `${programMarkVariable}=${mark}`, scope);
   return {
     pid: child.pid ?? 0,

@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { psWithVariables } from '../../../cluster/os/process-table.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import type { ProgramProcess } from './restricted-spawn.ts';
 
 /** The mark of each guarded program begins with this. */
 export const guardedMark: string = randomUUID();
@@ -34,11 +35,11 @@ export interface GuardedGroup {
 }
 
 /** The system may give the number of an empty group to another program, so only groups with members are here. */
-const groups = new Set<ChildProcess>();
+const groups = new Set<ProgramProcess>();
 let programs = 0;
 let guard: ChildProcess | undefined;
 
-export function guardGroup(leader: ChildProcess): GuardedGroup {
+export function guardGroup(leader: ProgramProcess): GuardedGroup {
   const signal = (name: 'SIGKILL' | 0): boolean =>
     groups.has(leader) && tryOr<boolean>(() => process.kill(-leader.pid!, name), false);
   const forget = (): void => void (groups.delete(leader) && tellGuard());

@@ -1,4 +1,3 @@
-import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
 import { hasProc } from '../../../cluster/os/proc.ts';
 import { hasExited } from '../../../cluster/os/process-identity.ts';
@@ -6,6 +5,7 @@ import { fetchProcessTable, readProcessTable, type ProcessRow } from '../../../c
 import { tryOr } from '../../../lib/try-or.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import { guardGroup, type GuardedGroup } from './group-guard.ts';
+import type { ProgramProcess } from './restricted-spawn.ts';
 
 /**
  * With `group` and `session`, the program stays in the process group of replab, because only that group may read the terminal.
@@ -26,7 +26,7 @@ const pollMs = { running: 500, ending: 10 };
 
 /** Finds and ends the processes of one program. */
 export class ProgramTree {
-  readonly #root: ChildProcess;
+  readonly #root: ProgramProcess;
   readonly #mark: string;
   readonly #scope: ProgramScope;
   readonly #group: GuardedGroup | undefined;
@@ -36,7 +36,7 @@ export class ProgramTree {
   #ending: Promise<void> | undefined;
 
   /** `mark` is the `NAME=VALUE` that `root` has in its environment. */
-  constructor(root: ChildProcess, mark: string, scope: ProgramScope) {
+  constructor(root: ProgramProcess, mark: string, scope: ProgramScope) {
     this.#root = root;
     this.#mark = mark;
     this.#scope = scope;
