@@ -6,19 +6,20 @@
  *     compose.override.yaml   db: { image: "postgis/postgis:${TAG}" }
  *     .env                    TAG=17-3.5
  *
- * This starts only postgis/postgis:17-3.5. Of a service, only the fields that `init` needs are merged.
+ * This starts only postgis/postgis:17-3.5. Of a service, only the fields that replab needs are merged.
  */
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { isAlias, isNode, isScalar, Pair, Scalar, visit, YAMLSeq, type Document, type Node } from 'yaml';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { readUserYaml } from '../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { readEnvFile, type ProjectVariable } from './env-files.ts';
-import { locate } from './project-paths.ts';
+import { listDirectoriesUpToRoot, locate } from './project-paths.ts';
 
 export interface ComposeService {
+  readonly name: string;
   readonly image: string;
   /** The file that names the image. */
   readonly source: string;
@@ -26,7 +27,23 @@ export interface ComposeService {
   readonly isBuilt?: true;
   readonly profiles: readonly string[];
   readonly environment: readonly ProjectVariable[];
+  /** Those of all files, also of one that another overrides. */
+  readonly ports: readonly PublishedPort[];
 }
+
+/** `5433:5432` publishes the container's `target` 5432 at the machine's `port` 5433. */
+interface PublishedPort {
+  readonly port: number;
+  readonly target: number;
+  readonly source: string;
+}
+
+/** The services of `docker compose up`, those of other Compose files, and those of inactive profiles. */
+export type ServiceTiers = readonly [
+  started: ComposeService[],
+  others: ComposeService[],
+  inactive: ComposeService[],
+];
 
 type Services = Map<string, ComposeService>;
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -49,7 +66,14 @@ const overrideNames = [
   'docker-compose.override.yaml',
 ];
 
-const noService: ComposeService = { image: '', source: '', profiles: [], environment: [] };
+const noService: ComposeService = {
+  name: '',
+  image: '',
+  source: '',
+  profiles: [],
+  environment: [],
+  ports: [],
+};
 /** Ends a cycle of `include` or `extends`. */
 const maxDepth = 100;
 /** Files that each include the next one twice need no cycle to take forever. A step is one service, profile or variable. */
@@ -58,6 +82,37 @@ const maxSteps = 500_000;
 const stepsPerInclude = 100;
 /** Aliases of aliases grow exponentially. The size counts nodes and characters. */
 const maxExpanded = { size: 4_000_000, depth: 200 };
+
+/** Reads all Compose files of the project in `root`. `paths` lists its files. One that cannot be read goes to `onError`. */
+export function readServiceTiers(
+  root: string,
+  paths: readonly string[],
+  onError: (path: string, error: unknown) => void,
+): ServiceTiers {
+  const [started, others, inactive]: ServiceTiers = [[], [], []];
+  const seen = new Set<string>();
+  const read = (files: readonly string[], directory: string, tier: ComposeService[]): void => {
+    if (files.length === 0 || seen.has(files[0]!)) return;
+    for (const file of files) seen.add(file);
+    try {
+      const services = readServices(files, directory);
+      tier.push(...services.started);
+      inactive.push(...services.inactive);
+    } catch (error) {
+      onError(files[0]!, error);
+    }
+  };
+
+  const home = listDirectoriesUpToRoot(root).find((parent) => listDefaultFiles(parent).length > 0) ?? root;
+  read(listDefaultFiles(home), home, started);
+  const composeFile = /^(?:[^/]+\/){0,2}(?:docker-)?compose[^/]*\.ya?ml$/i;
+  for (const path of paths.filter((one) => /\.ya?ml$/i.test(one) && composeFile.test(relative(root, one)))) {
+    read(listDefaultFiles(dirname(path)), dirname(path), others);
+    // A file with a default name was just read, or Compose ignores it. That leaves variants such as compose.dev.yaml.
+    if (!/(?:^|\/)(?:docker-)?compose(?:\.override)?\.ya?ml$/.test(path)) read([path], dirname(path), others);
+  }
+  return [started, others, inactive];
+}
 
 /** The files that Compose reads in a directory without `-f`. */
 export function listDefaultFiles(directory: string): readonly string[] {
@@ -140,7 +195,7 @@ class ComposeReader {
     const fields = asFields(asFields(document['services'])[name]);
     const expand = (text: unknown): string => interpolate(String(text), variables);
 
-    const { extends: parent, image, profiles, environment } = fields;
+    const { extends: parent, image, profiles, environment, ports } = fields;
     let below = base;
     if (parent !== undefined) {
       const { file: other, service = parent } = asFields(parent);
@@ -153,13 +208,15 @@ class ComposeReader {
 
     const merged: ComposeService = {
       ...below,
+      name,
       ...('build' in fields && { isBuilt: true }),
       ...('!image' in fields && { image: '' }),
       ...(image !== undefined && { image: expand(image), source: file }),
       profiles: [...('!profiles' in fields ? [] : below.profiles), ...asList(profiles).map(expand)],
       environment: [...below.environment, ...readEnvironment(environment, file)],
+      ports: [...below.ports, ...asList(ports).flatMap((entry) => readPorts(entry, expand, file))],
     };
-    this.#spend(1 + merged.profiles.length + merged.environment.length, depth);
+    this.#spend(1 + merged.profiles.length + merged.environment.length + merged.ports.length, depth);
     return merged;
   }
 
@@ -251,6 +308,19 @@ function readEnvironment(environment: unknown, source: string): readonly Project
     const [name = '', ...rest] = line.split('=');
     return { name, value: interpolate(rest.join('='), {}), source };
   });
+}
+
+/** `5433:5432`, `127.0.0.1:7000-7005:7000-7005/tcp`, or a map. Without a published port, Docker chooses one, which no file tells. */
+function readPorts(
+  entry: unknown,
+  expand: (text: unknown) => string,
+  source: string,
+): readonly PublishedPort[] {
+  const { published = '', target: inContainer = '' } = asFields(entry);
+  const text = typeof entry === 'string' ? expand(entry) : `${expand(published)}:${expand(inContainer)}`;
+  const [, first, last = first, target] = /(?:^|:)(\d{1,5})(?:-(\d{1,5}))?:(\d+)[^:]*$/.exec(text) ?? [];
+  const length = first === undefined ? 0 : Number(last) - Number(first) + 1;
+  return Array.from({ length }, (_, at) => ({ port: Number(first) + at, target: Number(target), source }));
 }
 
 /**

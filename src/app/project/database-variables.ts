@@ -141,7 +141,7 @@ function findAddresses(
       url !== null ||
       value.startsWith('ecto://') ||
       words.includes(value) ||
-      value.split(':').at(-1) === defaultPort;
+      Number(value.split(':').at(-1)) === defaultPort;
 
     // `DB_URL=${DATABASE_URL}` follows a variable that is checked itself.
     const reference = /^\$\{?(\w{1,200})\}?$/.exec(value)?.[1];

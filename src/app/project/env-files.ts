@@ -1,10 +1,10 @@
 /** Finds and reads the `.env` files of a project. Their values are secrets, so no caller may print or store one. */
-import { existsSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { explainUnreadable, readUserFile } from '../../cluster/user-files/read.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import { listProjectPaths, listDirectoriesUpToRoot } from './project-paths.ts';
+import { listNearPaths, listProjectPaths, listDirectoriesUpToRoot } from './project-paths.ts';
 
 export interface ProjectVariable {
   readonly name: string;
@@ -22,20 +22,14 @@ const binaryCopy = /\.(?:sw[a-p]|un~|gpg|pgp|enc|encrypted|age)$/;
 const exampleFile =
   /^(?=(?:.*\W)?env\b)(?:.*\W)?(?:example|sample|template|dist)\b(?!.*\.(?:[cm]?[jt]s|md)$)/;
 
-/** Far enough for `apps/web/.env`. */
-const projectDepth = 2;
-
-/**
- * The files that a program in `directory` may load, and their templates. Only in a repository or beside a replab.yaml are the
- * subdirectories a part of the project. Many loaders also search the parents.
- */
+/** The files that a program in `directory` may load, and their templates. Many loaders also search the parents. */
 export function listEnvFiles(
   directory: string,
-  isProject = existsSync(join(directory, 'replab.yaml')),
+  isProject?: boolean,
 ): Readonly<Record<'loaded' | 'examples', readonly string[]>> {
-  const [own, ...parents] = listDirectoriesUpToRoot(directory);
+  const parents = listDirectoriesUpToRoot(directory).slice(1);
   const paths = [
-    ...listProjectPaths(directory, isProject || own !== undefined ? projectDepth : 0),
+    ...listNearPaths(directory, isProject),
     ...parents.flatMap((parent) => listProjectPaths(parent, 0)),
   ].filter((path) => !binaryCopy.test(path));
   const isExample = (path: string): boolean => !path.endsWith('/') && exampleFile.test(basename(path));

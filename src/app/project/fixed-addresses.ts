@@ -1,10 +1,9 @@
 /** Finds the addresses that a command sets itself, as in `DATABASE_URL=postgres://localhost:5432/test jest`. They win over replab's. */
-import { join } from 'node:path';
 import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { isAddress, mapVariables } from './database-variables.ts';
 import type { ProjectVariable } from './env-files.ts';
 import { readMakefile } from './makefile.ts';
-import type { Step } from './scripts.ts';
+import { describeSource, type Step } from './scripts.ts';
 
 export interface FixedAddress extends ProjectVariable {
   /** The user's program surely gets it, and not only a build, or another target of the Makefile. */
@@ -45,11 +44,8 @@ function readServer(value: string): string {
 }
 
 function listAssignments(step: Step): readonly FixedAddress[] {
-  const { words, programAt, script, isMain } = step;
-  const source =
-    script === null
-      ? 'the command'
-      : `the script ${script.name} of ${join(script.manifest.directory, 'package.json')}`;
+  const { words, programAt, isMain } = step;
+  const source = describeSource(step);
 
   const found: FixedAddress[] = [];
   for (const [at, word] of words.entries()) {

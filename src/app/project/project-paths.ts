@@ -1,6 +1,8 @@
 /** Lists the files of a user's project, for `init` and for the check `wrong-database`. */
 import { existsSync, readdirSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
+import { describeError, ReplabError } from '../../cluster/control/errors/errors.ts';
+import { messageOf } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** Directories with dependencies, build output or the data of tests. */
@@ -33,6 +35,14 @@ export function listProjectPaths(root: string, maxDepth: number): readonly strin
   return paths;
 }
 
+/** Deep enough for `apps/web/.env`. Only in a repository or beside a replab.yaml are the subdirectories a part of the project. */
+export function listNearPaths(
+  directory: string,
+  isProject = existsSync(join(directory, 'replab.yaml')),
+): readonly string[] {
+  return listProjectPaths(directory, isProject || listDirectoriesUpToRoot(directory).length > 0 ? 2 : 0);
+}
+
 /** `start` and its parents, up to the root of its git repository. Empty outside a repository. */
 export function listDirectoriesUpToRoot(start: string): readonly string[] {
   const directories = [start];
@@ -49,4 +59,9 @@ export function listDirectoriesUpToRoot(start: string): readonly string[] {
 /** Unlike `resolve`, it keeps a path relative, as messages show it. */
 export function locate(directory: string, path: string): string {
   return isAbsolute(path) ? path : join(directory, path);
+}
+
+/** A sentence that says why a file of the project cannot be used. */
+export function describeFileError(error: unknown): string {
+  return error instanceof ReplabError ? describeError(error).what : `${messageOf(error)}.`;
 }

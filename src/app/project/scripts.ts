@@ -93,6 +93,12 @@ export function listSteps(command: string, directory: string): readonly Step[] {
   return steps;
 }
 
+/** The place of a step. It completes "in …". */
+export function describeSource({ script }: Step): string {
+  if (script === null) return 'the command';
+  return `the script ${script.name} of ${join(script.manifest.directory, 'package.json')}`;
+}
+
 /** Whether the step may start a script, which then inherits its variables. */
 export function runsScripts({ words }: Step): boolean {
   return words.some((word) => runner.test(basename(word)));

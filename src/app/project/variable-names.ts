@@ -83,6 +83,18 @@ export function isNamedAfter(prefix: string, engine: EngineDescriptor): boolean 
   return hasSql(engine) && hasOneOf(sqlWords) && !namesAnother;
 }
 
+const databaseWords = new Set([
+  ...sqlWords,
+  ...foreignWords,
+  ...engines.flatMap(({ variables }) => variables.words),
+  ...'ecto pgbouncer pgpool proxysql mysqldump timescaledb'.split(' '),
+]);
+
+/** Whether a word of a name, a scheme or an image stands for any database or its pooler, as in `redis_sentinels` or `mongodb+srv`. */
+export function namesDatabase(text: string): boolean {
+  return splitWords(text.toLowerCase()).some((word) => databaseWords.has(word));
+}
+
 /** True for `test_db`, and false for `vector_db` and `db_ssh`. */
 export function isPlainlyNamedAfter(prefix: string, engine: EngineDescriptor): boolean {
   const known = [...engine.variables.words, ...sqlWords, ...neutralWords];

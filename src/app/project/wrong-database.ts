@@ -1,18 +1,16 @@
 /**
  * A program that reads POSTGRES_URL from `.env` ignores replab's DATABASE_URL, and sends its migrations and its tests to the
- * user's own database. So replab looks for such hazards before it starts anything. It warns, and with `--check wrong-database`
- * it refuses those that are certain. It cannot see an address in source or configuration; only a missing connection shows
- * that, afterwards.
+ * user's own database. So replab looks for such hazards before it starts anything. It refuses a certain one with a clear
+ * message. A doubtful one is refused too, unless the kernel closes the ports to which it leads (`closed-ports.ts`).
  *
- * The option `env` (`--env`, or in replab.yaml) maps a variable to the cluster. So the warning for this example advises
+ * The option `env` (`--env`, or in replab.yaml) maps a variable to the cluster. So the message for this example advises
  * `--env POSTGRES_URL=leader`. A store is a database that replab starts: the main one, or a second one, the Redis of `--with`.
  */
-import { dirname } from 'node:path';
+import { statSync } from 'node:fs';
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
 import { findEngineOf } from '../../engines/engine-names.ts';
-import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { engines } from '../../engines/engines.ts';
-import { dropFolder, quoteWord } from '../../lib/shell-words.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
 import { capitalize, joinWithAnd } from '../../lib/text.ts';
 import {
   findClientPort,
@@ -24,72 +22,75 @@ import {
   type EnvEntry,
 } from './database-variables.ts';
 import { choosesEngine, listDriverChoices } from './driver-variables.ts';
-import { listEnvFiles, readEnvFile, type ProjectVariable } from './env-files.ts';
+import type { NamedPort } from './database-ports.ts';
+import type { ProjectVariable } from './env-files.ts';
 import { findFixedAddresses, namesOtherServer, pickAddresses } from './fixed-addresses.ts';
 import { findLoaders } from './loaders.ts';
-import { listSteps, type Step } from './scripts.ts';
-
-/** A parsed value of `--env`. */
-interface Mapping {
-  readonly name: string;
-  readonly part: string | null;
-  readonly store?: 'second' | 'any';
-  readonly constant?: string;
-  readonly isKept?: true;
-}
-
-/** How replab is about to start a program. */
-export interface Launch {
-  /** The main store, and that of `--with`. */
-  readonly stores: readonly EngineDescriptor[];
-  /** False if the built-in nodes are only the default. */
-  readonly isEngineChosen: boolean;
-  /** replab.yaml has `with`, but this command starts no second store. */
-  readonly ignoresSecondStore: boolean;
-  readonly isUpstream: boolean;
-  /** The cluster's address is known before its start, so a command may have it written out. */
-  readonly hasFixedPort: boolean;
-  readonly env: readonly Mapping[];
-  /** The shell commands of `setup`, `serve` and the program. */
-  readonly commands: readonly string[];
-  /** The path of replab.yaml, if there is one. */
-  readonly optionsFile: string | undefined;
-}
+import { isKept, listSetNames, type Launch, type ProjectFiles } from './launch.ts';
+import type { Step } from './scripts.ts';
+import { splitName } from './variable-names.ts';
 
 /** A way in which the program may reach the user's own database. Both texts are whole sentences. */
 export interface Hazard {
   readonly detail: string;
   readonly advice: string;
-  /** Otherwise it is only a warning, also with the check, because a refusal could fail a correct run. */
+  /** Otherwise the program may well use the cluster. */
   readonly isCertain: boolean;
+  /** The variables through which it would reach that database. Empty if replab cannot tell. */
+  readonly variables: readonly Pick<ProjectVariable, 'name' | 'source'>[];
 }
 
-export function findHazards(launch: Launch): readonly Hazard[] {
-  const projectDirectory = dirname(launch.optionsFile ?? '.');
-  const files = new Set(
-    [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
-  );
-  const unreadable = new Set<string>();
-  const read = (path: string): readonly ProjectVariable[] =>
-    readEnvFile(path, (detail) => void unreadable.add(detail));
-  const inFiles = [...files].flatMap(read);
-  const seen = listSeenVariables(inFiles, launch.env);
-
-  // A command of a replab.yaml in another directory begins by entering that.
-  const steps = launch.commands.flatMap((command) => {
-    const line = dropFolder(command);
-    return listSteps(line, line === command ? '.' : projectDirectory);
-  });
-
-  const hazards = [
-    ...findUnmapped(launch, seen),
-    ...findMissingPorts(launch, inFiles),
-    ...findOverridingLoaders(launch, steps, inFiles, read),
-    ...findOwnAddresses(launch, steps),
-    ...findOtherDrivers(launch, seen),
+export function findHazards(
+  launch: Launch,
+  project: ProjectFiles,
+  ports: readonly NamedPort[],
+): readonly Hazard[] {
+  const { seen, inFiles, steps, read, unreadable } = project;
+  const ofStores =
+    launch.stores.length === 0
+      ? []
+      : [
+          ...findUnmapped(launch, seen),
+          ...findMissingPorts(launch, inFiles),
+          ...findOverridingLoaders(launch, steps, inFiles, read),
+          ...findOwnAddresses(launch, steps),
+          ...findOtherDrivers(launch, seen),
+        ];
+  return [
+    ...Array.from(unreadable, toUnreadableHazard),
+    ...ofStores,
+    ...findOtherDatabases(launch, seen, ports),
   ];
-  const advice = 'Correct that file, or move it out of the project.';
-  return [...Array.from(unreadable, (detail) => ({ detail, advice, isCertain: true })), ...hazards];
+}
+
+/** A password manager may serve `.env` as a pipe, which no user can correct. A refusal would make them switch off the whole check. */
+function toUnreadableHazard([path, detail]: readonly [string, string]): Hazard {
+  const isCertain = !statSync(path).isFIFO();
+  const advice = isCertain
+    ? 'Correct that file, or move it out of the project.'
+    : 'If its addresses are harmless, pass `--check no-wrong-database`.';
+  return { detail, advice, isCertain, variables: [] };
+}
+
+/** REDIS_URL in an SQL project: a database that no store replaces. The program may not use it at all. */
+function findOtherDatabases(
+  launch: Launch,
+  seen: readonly ProjectVariable[],
+  ports: readonly NamedPort[],
+): readonly Hazard[] {
+  const ofStores = launch.stores.flatMap((store) => mapVariables(seen, store));
+  const handled = new Set([...ofStores.map(({ name }) => name), ...listSetNames(launch)]);
+  const names = new Set(seen.map(({ name }) => name)).difference(handled);
+  // A port without a host usually only configures Compose.
+  const variables = ports.filter(({ name }) => names.has(name) && splitName(name).part !== 'port');
+  if (variables.length === 0) return [];
+
+  const keep = `\`${formatEntry(launch, variables[0]!.name, 'keep')}\``;
+  const ofRedis = launch.canAddRedis ? 'For a Redis of its own, add `--with redis`. ' : '';
+  const detail = `replab does not replace ${describeVariables(variables)}.`;
+  return [
+    { detail, advice: `${ofRedis}To allow such a database, use ${keep}.`, isCertain: false, variables },
+  ];
 }
 
 /** The variables that hold the address of a database, and that replab will not point at the cluster. */
@@ -108,7 +109,7 @@ function findUnmapped(launch: Launch, variables: readonly ProjectVariable[]): re
     // `keep` would be bad advice here, because `run` shares the file and would then use that Redis too.
     const advice = launch.isUpstream
       ? '--upstream starts no second store. If the probes may write to that Redis, allow it, as in `--env REDIS_URL=keep`.'
-      : '`up` starts no second store. Use `replab run`, or `up --check none` if the setup needs no Redis.';
+      : '`up` starts no second store. Use `replab run`, or `up --env REDIS_URL=keep` if the setup needs no Redis.';
     hazards.push(...describeUnmapped(launch, mapVariables(variables, findEngineOf('redis')), advice));
   }
   return [...hazards, ...describeUnmapped(launch, mapStoreVariables(variables, launch.stores))];
@@ -116,17 +117,8 @@ function findUnmapped(launch: Launch, variables: readonly ProjectVariable[]): re
 
 /** At most two hazards: one for the variables that surely name the database, and one for the guesses beside them. */
 function describeUnmapped(launch: Launch, entries: readonly EnvEntry[], advice?: string): readonly Hazard[] {
-  const { env, stores } = launch;
-  const alwaysSet = listDefaultNames(stores);
-  const mappings = new Map(env.map((mapping) => [mapping.name, mapping]));
-  const isUnmapped = ({ name }: EnvEntry): boolean => {
-    const mapping = mappings.get(name);
-    if (mapping === undefined) return !alwaysSet.includes(name);
-    // A constant is a fixed text, and not the cluster's address.
-    if (mapping.constant !== undefined) return true;
-    // Without a second store, `QUEUE_URL: redis` sets nothing. Any other mapping is fine, even `keep`, the user's consent.
-    return mapping.store === 'second' && stores.length === 1;
-  };
+  const setNames = listSetNames(launch);
+  const isUnmapped = ({ name }: EnvEntry): boolean => !setNames.has(name);
 
   // VECTOR_DB_HOST is probably another service if DATABASE_URL names the database. Without that, it is the best sign there is.
   const clear = entries.filter((entry) => isAddress(entry) && entry.guess === undefined);
@@ -144,6 +136,7 @@ function describeUnmapped(launch: Launch, entries: readonly EnvEntry[], advice?:
       detail: `replab does not replace ${describeVariables(found)}.`,
       advice: advice ?? `${adviseEntries(launch, unmapped)} ${otherwise}, use ${keep}.`,
       isCertain: certainty,
+      variables: found,
     });
   }
   return hazards;
@@ -160,7 +153,7 @@ function findMissingPorts({ env, stores }: Launch, inFiles: readonly ProjectVari
     if (host === undefined || clientPort !== undefined || mappings.some(({ part }) => part === 'port'))
       continue;
     const detail = `\`env\` gives it the host in ${host.name}, but no port.`;
-    hazards.push({ detail, advice: 'Map a variable to `port` too.', isCertain: true });
+    hazards.push({ detail, advice: 'Map a variable to `port` too.', isCertain: true, variables: [] });
   }
   return hazards;
 }
@@ -185,12 +178,12 @@ function findOverridingLoaders(
     const isProven = certainty === 'certain' || (certainty === 'main-step' && leadsElsewhere(launch, loaded));
     const isCertain = direct.length > 0 && isProven;
     const detail = `A command uses ${title}, which ${isCertain ? 'prefers' : 'may prefer'} ${describeVariables(exposed)} to the cluster's address.`;
-    const toAllow = isCertain ? ' To allow it, pass `--check none`.' : '';
     // Many scripts may use one loader.
     hazards.set(detail, {
       detail,
-      advice: `${capitalize(advice)}, or take the address out of that file.${toAllow}`,
+      advice: `${capitalize(advice)}, or take the address out of that file.`,
       isCertain,
+      variables: exposed,
     });
   }
   return [...hazards.values()];
@@ -209,13 +202,14 @@ function findOwnAddresses(launch: Launch, steps: readonly Step[]): readonly Haza
         launch,
         fixed.filter(({ isMain }) => isMain),
       ),
+      variables: fixed,
     },
   ];
 }
 
 /** Whether one of these values replaces a part of the cluster's address with that of another server. */
 function leadsElsewhere(launch: Launch, variables: readonly ProjectVariable[]): boolean {
-  if (launch.hasFixedPort) return false;
+  if (launch.fixedPort !== null) return false;
   const elsewhere = variables.filter(
     ({ name, value }) => isReplaced(launch, name) && namesOtherServer(value),
   );
@@ -236,6 +230,7 @@ function findOtherDrivers(launch: Launch, variables: readonly ProjectVariable[])
       detail: `${name} (in ${choice!.source}) chooses the driver ${choice!.value}, but the cluster is ${engine.title}.`,
       advice: `Give it your program's word for ${engine.title}, as in \`${own}\`, or allow it with \`${kept}\`.`,
       isCertain: false,
+      variables: [choice!],
     });
   }
   return hazards;
@@ -255,28 +250,8 @@ function isReplaced(launch: Launch, name: string): boolean {
   return (isUrl || launch.env.some((mapping) => mapping.name === name)) && !isKept(launch, name);
 }
 
-function isKept({ env }: Launch, name: string): boolean {
-  return env.some((mapping) => mapping.name === name && mapping.isKept);
-}
-
-/** A constant of `env` hides the other values of its variable, but may itself be an address. */
-function listSeenVariables(
-  inFiles: readonly ProjectVariable[],
-  env: readonly Mapping[],
-): readonly ProjectVariable[] {
-  const inherited = [
-    ...Object.entries(process.env).map(([name, value = '']) => ({ name, value, source: 'the environment' })),
-    ...inFiles,
-  ];
-  const constants = env.flatMap(({ name, constant: value }) =>
-    value === undefined ? [] : { name, value, source: '`env`, as a constant' },
-  );
-  const isHidden = ({ name }: ProjectVariable): boolean => constants.some((one) => one.name === name);
-  return [...constants, ...inherited.filter((one) => /^\w{1,200}$/.test(one.name) && !isHidden(one))];
-}
-
 /** `DB_HOST and DB_PORT (in .env)`. */
-function describeVariables(entries: readonly Pick<EnvEntry, 'name' | 'source'>[]): string {
+export function describeVariables(entries: readonly Pick<EnvEntry, 'name' | 'source'>[]): string {
   const groups: string[] = [];
   for (const [source, group] of Map.groupBy(entries, (entry) => entry.source))
     groups.push(`${joinWithAnd([...new Set(group.map(({ name }) => name))])} (in ${source})`);

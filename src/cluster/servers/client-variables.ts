@@ -10,7 +10,9 @@ export interface ClientVariables {
   /** Its clients cannot read a login in a URL, so only the variables of `list` have it. */
   readonly hasBareUrls?: true;
   /** The port at which its servers usually listen. */
-  readonly defaultPort?: string;
+  readonly defaultPort?: number;
+  /** The usual ports of its poolers and routers, which lead to a server too. */
+  readonly otherPorts?: readonly number[];
   /** The variables for the engine's own client. `saveFile` stores a file with the cluster, and returns its folder. */
   list?(login: ClientLogin, saveFile: (name: string, text: string) => string): Variables;
 }
@@ -21,7 +23,9 @@ type ClientLogin = Readonly<Record<'url' | 'host' | 'port' | 'user' | 'password'
 export const respVariables: ClientVariables = {
   url: 'REDIS_URL',
   words: ['redis', 'rediss', 'valkey', 'valkeys'],
-  defaultPort: '6379',
+  defaultPort: 6379,
+  // Sentinel.
+  otherPorts: [26_379],
   list: ({ host, port, password }) => ({
     REDIS_HOST: host,
     REDIS_PORT: port,

@@ -96,6 +96,7 @@ export const couchdbEngine = defineServerEngine({
   variables: {
     url: 'COUCHDB_URL',
     words: ['couchdb', 'couch'],
+    defaultPort: 5984,
     list: ({ user, password }) => ({ COUCHDB_USER: user, COUCHDB_PASSWORD: password }),
   },
   lacks: {

@@ -75,6 +75,7 @@ export const etcdEngine = defineServerEngine({
   variables: {
     url: 'ETCD_ENDPOINTS',
     words: ['etcd'],
+    defaultPort: 2379,
     hasBareUrls: true,
     list: ({ host, port, user, password }) => ({
       ETCD_USERNAME: user,

@@ -40,7 +40,9 @@ export const familyFacts: Pick<
   variables: {
     url: 'DATABASE_URL',
     words: ['mysql', 'mariadb', 'mysql2', 'trilogy'],
-    defaultPort: '3306',
+    defaultPort: 3306,
+    // ProxySQL, and MySQL Router for writes and for reads.
+    otherPorts: [6033, 6446, 6447],
     list: ({ host, port, user, password, database }, saveFile) => ({
       MYSQL_HOST: host,
       MYSQL_TCP_PORT: port,

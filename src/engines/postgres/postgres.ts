@@ -34,7 +34,9 @@ export const postgresEngine = defineServerEngine({
   variables: {
     url: 'DATABASE_URL',
     words: ['postgres', 'postgresql', 'pg', 'pgsql', 'psql', 'postgis'],
-    defaultPort: '5432',
+    defaultPort: 5432,
+    // PgBouncer, Supavisor and Pgpool-II.
+    otherPorts: [6432, 6543, 9999],
     list: ({ host, port, user, password, database }) => ({
       PGHOST: host,
       PGPORT: port,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { parseNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
-import { findHazards, type Launch } from '../../../src/app/project/wrong-database.ts';
-import { findEngineOf } from '../../../src/engines/engine-names.ts';
+import type { Launch } from '../../../src/app/project/launch.ts';
 import { enterProject } from '../../support/project.ts';
+import { inspect } from './launch.ts';
 
 const url = 'postgres://me:hunter2@db.invalid/mine';
 const withScripts = (scripts: object, more = {}) => ({
@@ -11,20 +11,11 @@ const withScripts = (scripts: object, more = {}) => ({
 
 function judge(command: string, files: Record<string, string> = {}, launch: Partial<Launch> = {}) {
   enterProject({ '.env': `DATABASE_URL=${url}`, ...files });
-  const hazards = findHazards({
-    stores: [findEngineOf('postgres')],
-    isEngineChosen: true,
-    ignoresSecondStore: false,
-    isUpstream: false,
-    hasFixedPort: false,
-    env: [],
-    commands: [command],
-    optionsFile: undefined,
-    ...launch,
-  });
-  expect(JSON.stringify(hazards)).not.toMatch(/hunter2|db\.invalid/);
-  if (hazards.length === 0) return 'safe';
-  return hazards.some(({ isCertain }) => isCertain) ? 'refused' : 'warned';
+  const { hazards, verdict } = inspect(command, launch);
+  expect(JSON.stringify(hazards.map(({ detail, advice }) => [detail, advice]))).not.toMatch(
+    /hunter2|db\.invalid/,
+  );
+  return verdict;
 }
 
 test.for([
@@ -56,18 +47,18 @@ test.for([
   ['env-cmd a && env-cmd --no-override b', 'refused'],
   ['env-cmd --no-override jest', 'safe'],
   ['env-cmd -f .env.other jest', 'safe'],
-  ['env-cmd -f .env.$STAGE jest', 'warned'],
+  ['env-cmd -f .env.$STAGE jest', 'closed'],
   ['dotenv -o -- jest', 'refused'],
   ['dotenvx run --overload -- jest', 'refused'],
   ['dotenvx run -- jest', 'safe'],
   ['npx dotenv -e .env -- jest -o', 'safe'],
   ['dotenv --file .env run pytest', 'refused'],
   ['dotenv run --no-override pytest', 'safe'],
-  ['dotenv -e .env pytest', 'warned'],
+  ['dotenv -e .env pytest', 'closed'],
   [`npx dotenv -v DATABASE_URL=${url} -- jest`, 'refused'],
   ['DOTENV_OVERRIDE=true node -r dotenv/config .', 'refused'],
   ['DOTENV_OVERRIDE=false node -r dotenv/config .', 'safe'],
-  ['node -r dotenv/config . dotenv_config_override=true', 'refused'],
+  ['node -r dotenv/config . dotenv_config_override=true', 'closed'],
   ['set -a;. ./.env; pytest', 'refused'],
   ['sh -c "source .env && pytest"', 'refused'],
   ['source .env/bin/activate && pytest', 'safe'],
@@ -84,19 +75,20 @@ test.for([
   ['concurrently pnpm:db:up', 'refused'],
   ['cross-env A=1 bash -euo pipefail -c "source .env && jest"', 'refused'],
   ['PIPENV_DONT_LOAD_ENV=1 pipenv run migrate && pipenv run pytest', 'refused'],
-  ['env-cmd -f .env.sqlite jest', 'warned'],
+  // No closed port protects a file.
+  ['env-cmd -f .env.sqlite jest', 'refused'],
   ['node --run db:up', 'refused'],
   ['concurrently "npm run loop -- -w" "npm run db:up"', 'refused'],
   ['bash -c cd api && . ../.env && pytest', 'refused'],
   ['cd api && true && cd - && env-cmd jest', 'refused'],
   ['dotenvx run --log-level error --overload -- jest', 'refused'],
   ['if source .env>/dev/null; then pytest; fi', 'refused'],
-  ['. "$(pwd)/.env"; pytest', 'warned'],
-  ['[ -n "$DATABASE_URL" ] || . ./.env; pytest', 'warned'],
-  ['export $(grep API_KEY .env); pytest', 'warned'],
-  ['DOTENV_OVERRIDE=true vite build && jest', 'warned'],
+  ['. "$(pwd)/.env"; pytest', 'closed'],
+  ['[ -n "$DATABASE_URL" ] || . ./.env; pytest', 'closed'],
+  ['export $(grep API_KEY .env); pytest', 'closed'],
+  ['DOTENV_OVERRIDE=true vite build && jest', 'closed'],
   // The file is missing, so the loader may get another.
-  ['cp .env .env.ci && env-cmd -f .env.ci jest', 'warned'],
+  ['cp .env .env.ci && env-cmd -f .env.ci jest', 'closed'],
 ])('`%s` is %s', ([command, verdict]) => {
   expect(
     judge(command!, {
@@ -118,7 +110,7 @@ test.for([
 test.for([
   ['cd api && npm test', 'refused'],
   ['npm test --prefix api', 'refused'],
-  ['npm test --prefix api && jest', 'warned'],
+  ['npm test --prefix api && jest', 'closed'],
 ])('`%s` runs the script of api, and is %s', ([command, verdict]) => {
   const files = { '.env': '', 'api/package.json': '{"scripts": {"test": "env-cmd jest"}}' };
   expect(judge(command!, { ...files, 'api/.env': `DATABASE_URL=${url}` })).toBe(verdict);
@@ -129,20 +121,20 @@ test.for([
   ['cross-env DATABASE_URL="postgres://localhost:5432/test?a=1&b=2" jest', 'refused'],
   [`export DATABASE_URL=${url} && jest`, 'refused'],
   // Only a build gets this URL.
-  [`DATABASE_URL=${url} prisma generate && jest`, 'warned'],
+  [`DATABASE_URL=${url} prisma generate && jest`, 'closed'],
   // With PGPORT, these may reach the cluster.
-  ['DATABASE_URL=postgres://localhost/test jest', 'warned'],
-  ['DB_HOST=localhost jest', 'warned'],
-  [`LEGACY_URL=${url} jest`, 'warned'],
+  ['DATABASE_URL=postgres://localhost/test jest', 'closed'],
+  ['DB_HOST=localhost jest', 'closed'],
+  [`LEGACY_URL=${url} jest`, 'closed'],
   [`DATABASE_URL=\${DATABASE_URL:-${url}} jest`, 'safe'],
   ['DATABASE_URL=postgres://$PGUSER@$PGHOST:$PGPORT/test jest', 'safe'],
   ['DATABASE_URL=postgres://$USER@localhost:5432/test jest', 'refused'],
-  ['PGPORT=5433 jest', 'warned'],
-  ['DATABASE_URL=file:test.db jest', 'warned'],
-  [`prisma migrate deploy && DATABASE_URL=${url} prisma generate`, 'warned'],
-  [`[ -n "$DATABASE_URL" ] || export DATABASE_URL=${url}; jest`, 'warned'],
+  ['PGPORT=5433 jest', 'closed'],
+  ['DATABASE_URL=file:test.db jest', 'refused'],
+  [`prisma migrate deploy && DATABASE_URL=${url} prisma generate`, 'closed'],
+  [`[ -n "$DATABASE_URL" ] || export DATABASE_URL=${url}; jest`, 'closed'],
   [`jest # was DATABASE_URL=${url}`, 'safe'],
-  [`concurrently "DATABASE_URL=${url} node ."`, 'warned'],
+  [`concurrently "DATABASE_URL=${url} node ."`, 'closed'],
 ])('the script `%s` is %s', ([script, verdict]) => {
   expect(judge('npm test', withScripts({ test: script }))).toBe(verdict);
 });
@@ -153,28 +145,29 @@ test('a fixed port is refused if `env` maps its variable', () => {
 
 test('an argument that has the name of a script is not refused', () => {
   const files = withScripts({ migrate: `DATABASE_URL=${url} prisma migrate dev` });
-  expect(judge('pnpm prisma migrate deploy', files)).toBe('warned');
+  expect(judge('pnpm prisma migrate deploy', files)).toBe('closed');
 });
 
 test('a fixed address may be that of --port, and `keep` allows it', () => {
   const command = 'DATABASE_URL=postgres://localhost:5433/replab jest';
-  expect(judge(command, {}, { hasFixedPort: true })).toBe('warned');
+  expect(judge(command, {}, { fixedPort: 5433 })).toBe('safe');
+  expect(judge(command.replace('localhost', 'db.invalid'), {}, { fixedPort: 5433 })).toBe('refused');
   expect(judge(command, {}, { env: [parseNamedUrl('DATABASE_URL=keep')] })).toBe('safe');
 });
 
 test.for([
   ['make test', 'include .env', 'refused'],
   ['make test', 'ifneq (,$(wildcard .env))\n  -include .env\nendif', 'refused'],
-  ['make test', 'ifndef CI\ninclude .env\nendif', 'warned'],
-  ['make test DATABASE_URL=$DATABASE_URL', 'include .env', 'warned'],
-  ['make build && pytest', 'include .env', 'warned'],
-  ['make test', `DATABASE_URL := ${url}`, 'warned'],
+  ['make test', 'ifndef CI\ninclude .env\nendif', 'closed'],
+  ['make test DATABASE_URL=$DATABASE_URL', 'include .env', 'closed'],
+  ['make build && pytest', 'include .env', 'closed'],
+  ['make test', `DATABASE_URL := ${url}`, 'closed'],
   ['make test', `DATABASE_URL ?= ${url}`, 'safe'],
-  ['make test', 'ifneq (,$(wildcard a.env))\ninclude a.env\nelse\ninclude .env\nendif', 'warned'],
-  ['make test', 'FILE ?= .env\ninclude $(FILE)', 'warned'],
-  ['make test', `test: export DATABASE_URL = ${url} # mine`, 'warned'],
+  ['make test', 'ifneq (,$(wildcard a.env))\ninclude a.env\nelse\ninclude .env\nendif', 'closed'],
+  ['make test', 'FILE ?= .env\ninclude $(FILE)', 'closed'],
+  ['make test', `test: export DATABASE_URL = ${url} # mine`, 'closed'],
   ['env CI=1 make test', 'include .env', 'refused'],
-  ['pytest && make lint', 'include .env', 'warned'],
+  ['pytest && make lint', 'include .env', 'closed'],
   ['go test ./cmd/make', 'include .env', 'safe'],
   ['MAKEFLAGS=e make test', 'include .env', 'safe'],
   ['make -e test', 'include .env', 'safe'],
@@ -185,17 +178,23 @@ test.for([
 
 test('make is not refused for a URL that is built from the variables of replab', () => {
   const files = { Makefile: 'include .env', '.env': 'DATABASE_URL=postgres://${PGHOST}:${PGPORT}/shop' };
-  expect(judge('make test', files)).toBe('warned');
+  expect(judge('make test', files)).toBe('closed');
 });
 
 test.for([
-  [`DATABASE_URL=${url}\nVECTOR_DB_HOST=localhost`, [], 'warned'],
+  [`DATABASE_URL=${url}\nVECTOR_DB_HOST=localhost`, [], 'closed'],
   ['SHOP_DB_HOST=localhost', [], 'refused'],
   [`DATABASE_URL=${url}\nDB_HOST=localhost`, [], 'refused'],
   ['POSTGRES_HOST=db\nPGPORT=5432', ['POSTGRES_HOST=host'], 'safe'],
   ['DB_DSN=pgsql:host=db.invalid', [], 'refused'],
-  ['DB_CLIENT=better-sqlite3', [], 'warned'],
+  ['DB_CLIENT=better-sqlite3', [], 'refused'],
   ['DB_CLIENT=better-sqlite3', ['DB_CLIENT=pg'], 'safe'],
+  ['REDIS_URL=redis://db.invalid', [], 'closed'],
+  ['REDIS_URL=redis://db.invalid', ['REDIS_URL=keep'], 'safe'],
+  ['REDIS_URL=redis://db.invalid', ['6379=keep'], 'safe'],
+  // A rule names no host, so one `keep` opens the port for both.
+  ['REDIS_URL=redis://db.invalid\nQUEUE=redis://localhost', ['QUEUE=keep'], 'refused'],
+  [`DATABASE_URL=${url}\nVECTOR_DB_HOST=/var/run/postgresql`, [], 'refused'],
   ['DB=acme-mysql.internal', [], 'safe'],
   ['VECTOR_DB_TYPE=elasticsearch', [], 'safe'],
 ] as const)('the variables %j, with the entries %j, are %s', ([text, entries, verdict]) => {

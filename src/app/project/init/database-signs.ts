@@ -8,7 +8,7 @@ import { mapVariables } from '../database-variables.ts';
 import type { ProjectVariable } from '../env-files.ts';
 import { foreignServers, foreignWords } from '../variable-names.ts';
 import type { Project } from './project.ts';
-import type { ServiceTiers } from './stores.ts';
+import type { ServiceTiers } from '../compose.ts';
 
 /** The files that list a project's libraries, and direnv's variables, at its top or at most two directories below. */
 const manifest =

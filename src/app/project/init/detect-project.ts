@@ -14,7 +14,8 @@ import { anySqlEngine, detectEnv } from './env.ts';
 import { findConfigDoubt, findFrameworks } from './frameworks.ts';
 import { Project, type Finding } from './project.ts';
 import { chooseSchema } from './schema.ts';
-import { chooseStores, hasSqlImage, listForeignImages, readServiceTiers } from './stores.ts';
+import { chooseStores, hasSqlImage, listForeignImages } from './stores.ts';
+import { readServiceTiers } from '../compose.ts';
 import { listProjectVariables } from './variables.ts';
 import { checkVersion } from './versions.ts';
 
@@ -32,7 +33,7 @@ export interface Detection {
 
 export async function detectProject(): Promise<Detection> {
   const project = new Project();
-  const tiers = readServiceTiers(project);
+  const tiers = readServiceTiers('.', project.paths, project.warnOfUnreadable);
   const frameworks = findFrameworks(project);
   const variables = listProjectVariables(project, tiers, frameworks);
   const findings: Finding[] = [];

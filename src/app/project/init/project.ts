@@ -1,9 +1,8 @@
 /** What the parts of `init` share: the files of the project, and what they find in them. */
-import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readUserFile } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { joinWithAnd, messageOf } from '../../../lib/text.ts';
-import { listProjectPaths } from '../project-paths.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import { describeFileError, listProjectPaths } from '../project-paths.ts';
 import { SourceCode } from './source-code.ts';
 
 export type ProjectKey =
@@ -59,6 +58,8 @@ export class Project {
     this.hasSkippedFile = true;
     this.warn(sentence);
   };
+  readonly warnOfUnreadable = (path: string, error: unknown): void =>
+    this.warnOfSkippedFile(`init skips ${path}: ${describeFileError(error)}`);
 
   has(path: string): boolean {
     return this.#pathSet.has(path);
@@ -78,8 +79,7 @@ export class Project {
     try {
       return read();
     } catch (error) {
-      const why = error instanceof ReplabError ? describeError(error).what : `${messageOf(error)}.`;
-      this.warnOfSkippedFile(`init skips ${path}: ${why}`);
+      this.warnOfUnreadable(path, error);
       return fallback;
     }
   }

@@ -8,7 +8,6 @@
  *
  * If 3 contradicts 1, the user has to choose: Symfony writes a PostgreSQL service even for a project whose URL names MySQL.
  */
-import { dirname } from 'node:path';
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { formatChoice } from '../../../cluster/servers/server-choice.ts';
 import {
@@ -23,9 +22,8 @@ import { joinWithAnd } from '../../../lib/text.ts';
 import { isSchemeOf, readScheme } from '../connection-strings.ts';
 import { mapVariables } from '../database-variables.ts';
 import { listDriverChoices } from '../driver-variables.ts';
-import { listDirectoriesUpToRoot } from '../project-paths.ts';
 import { foreignServers, foreignWords } from '../variable-names.ts';
-import { listDefaultFiles, readServices, type ComposeService } from '../compose.ts';
+import type { ComposeService, ServiceTiers } from '../compose.ts';
 import { readDialect } from './migrations.ts';
 import type { Project } from './project.ts';
 import type { ProjectVariables } from './variables.ts';
@@ -37,34 +35,6 @@ export interface Store {
   readonly source: string;
   /** An extension of the image, which a plain server lacks. */
   readonly extension?: string | undefined;
-}
-
-/** The services of `docker compose up`, those of other Compose files, and those of inactive profiles. */
-export type ServiceTiers = readonly [
-  started: ComposeService[],
-  others: ComposeService[],
-  inactive: ComposeService[],
-];
-
-export function readServiceTiers(project: Project): ServiceTiers {
-  const [started, others, inactive]: ServiceTiers = [[], [], []];
-  const seen = new Set<string>();
-  const read = (files: readonly string[], directory: string, tier: ComposeService[]): void => {
-    if (files.length === 0 || seen.has(files[0]!)) return;
-    for (const file of files) seen.add(file);
-    const services = project.readOrWarn(files[0]!, () => readServices(files, directory), null);
-    tier.push(...(services?.started ?? []));
-    inactive.push(...(services?.inactive ?? []));
-  };
-
-  const home = listDirectoriesUpToRoot('.').find((parent) => listDefaultFiles(parent).length > 0) ?? '.';
-  read(listDefaultFiles(home), home, started);
-  for (const path of project.find(/^(?:[^/]+\/){0,2}(?:docker-)?compose[^/]*\.ya?ml$/i)) {
-    read(listDefaultFiles(dirname(path)), dirname(path), others);
-    // A file with a default name was just read, or Compose ignores it. That leaves variants such as compose.dev.yaml.
-    if (!/(?:^|\/)(?:docker-)?compose(?:\.override)?\.ya?ml$/.test(path)) read([path], dirname(path), others);
-  }
-  return [started, others, inactive];
 }
 
 interface Evidence {

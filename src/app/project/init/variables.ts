@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from '../env-files.ts';
-import type { ComposeService } from '../compose.ts';
+import type { ComposeService, ServiceTiers } from '../compose.ts';
 import { listFrameworkVariables, type FoundFramework } from './frameworks.ts';
 import type { Project } from './project.ts';
-import { parseImage, type ServiceTiers } from './stores.ts';
+import { parseImage } from './stores.ts';
 
 export interface ProjectVariables {
   /** The user's own files come first, because the first address of a name decides its form. */

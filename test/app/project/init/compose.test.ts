@@ -1,9 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { listDefaultFiles, readServices } from '../../../../src/app/project/compose.ts';
+import { listDefaultFiles, readServices, readServiceTiers } from '../../../../src/app/project/compose.ts';
 import { Project as InitProject } from '../../../../src/app/project/init/project.ts';
-import { readServiceTiers } from '../../../../src/app/project/init/stores.ts';
 import { installed } from '../../../support/installed.ts';
 import { enterProject } from '../../../support/project.ts';
 
@@ -218,7 +217,7 @@ test.for(mistakes)('init refuses %s', ([, text, message]) => {
 test('init names the line of invalid YAML that only Compose tolerates', () => {
   enterProject({ 'compose.yaml': 'services:\n  a:\n    command: ["a",\n    "b"]\n    image: redis\n' });
   const project = new InitProject();
-  expect(readServiceTiers(project).flat()).toEqual([]);
+  expect(readServiceTiers('.', project.paths, project.warnOfUnreadable).flat()).toEqual([]);
   expect(project.hasSkippedFile).toBe(true);
   expect([...project.warnings]).toEqual([
     expect.stringContaining('init skips compose.yaml: compose.yaml, line 4: This is not valid YAML.'),
