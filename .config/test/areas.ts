@@ -26,7 +26,7 @@ const areas: Readonly<Record<string, Area>> = {
       '{app/commands/testing,app/library,app/programs,app/project,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
-      'e2e/{as-app,baseline,datasets,drill,drill-failovers,drill-lose-reply,drill-upstream,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',
+      'e2e/{as-app,baseline,closed-ports,datasets,drill,drill-failovers,drill-lose-reply,drill-upstream,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',
       'e2e/engines/{**/stale-reads,row-reset}',
       'releases/{accepted-results,interface}',
     ],

@@ -1,11 +1,10 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, test, vi } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
 import { enterProject } from '../support/project.ts';
 import { atEnd } from '../support/until.ts';
+import { startOwnDatabase } from './own-database.ts';
 import { shell } from './replab.ts';
 import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 
@@ -16,7 +15,7 @@ test.for(['run', 'drill', 'sweep', 'up'])(
   '%s refuses a variable before it starts anything',
   async (command) => {
     enterProject({
-      'replab.yaml': `engine: postgres\ncheck: [stale-reads, wrong-database]\nsetup: touch ran\nserve: a\nprobe: b\ntest: c`,
+      'replab.yaml': `engine: postgres\nsetup: touch ran\nserve: a\nprobe: b\ntest: c`,
       'api/.env': `POSTGRES_URL=${secret}\nDATABASE_URL=${secret}\nCACHE=redis://db.invalid`,
     });
     const { exit, stdout, stderr } = await own.run([command, '--json'], { env: { DB_HOST: 'db.invalid' } });
@@ -29,8 +28,8 @@ test.for(['run', 'drill', 'sweep', 'up'])(
 
 test.for([
   [
-    'a flag adds to the checks of the file',
-    ['--engine', 'postgres', '--check', 'stale-reads'],
+    'another check leaves this one on',
+    ['--engine', 'postgres', '--check', 'no-stale-reads'],
     'DB_URL (in .env)',
   ],
   ['the default engine is no choice', [], 'Choose its engine'],
@@ -50,50 +49,46 @@ test.for([
     'DATABASE_URL (in `env`',
   ],
 ] as const)('%s', async ([, flags, sentence]) => {
-  enterProject({ 'replab.yaml': 'check: wrong-database', '.env': `DB_URL=${secret}` });
+  enterProject({ '.env': `DB_URL=${secret}` });
   expect(await own.run(['run', ...flags, '--', 'true'])).toMatchObject({
     exit: 8,
     stderr: expect.stringContaining(sentence),
   });
 });
 
-test('without the check, a variable and a setup only get warnings, also with --json', async () => {
-  enterProject({
-    'replab.yaml': 'nodes: 1\ncheck: wrong-database\nsetup: "true"',
-    '.env': 'QUEUE=redis://db.invalid',
-  });
-  const { exit, stderr } = await own.run(['run', '--check', 'none', '--json', '--', 'true']);
-  expect(stderr).toMatch(/warning: .*QUEUE \(in \.env\)[^]*warning: .*--setup made no connection/);
+test('without the check, a variable only gets a warning, also with --json, and no port is closed', async () => {
+  enterProject({ 'replab.yaml': 'nodes: 1\nsetup: "true"', '.env': 'QUEUE=redis://db.invalid' });
+  const script = 'test -z "$REPLAB_CLOSED_PORTS"';
+  const { exit, stderr } = await own.run(['run', '--check', 'none', '--json', '--', 'sh', '-c', script]);
+  expect(stderr).toMatch(/warning: .*QUEUE \(in \.env\)/);
   expect(exit).toBe(0);
 });
 
-test('with the check, a hazard that is not certain is a warning, and the program gets its parameters', async () => {
+test('a machine that cannot close ports refuses a doubtful variable until it is kept, and `doctor` says so', async () => {
   enterProject({ '.env': 'REDIS_URL=redis://db.invalid\nREDIS_COMMANDER_HOST=localhost' });
-  const flags = ['--nodes', '1', '--check', 'wrong-database', '--env', 'QUEUE=leader?db=1&name=A,b'];
-  const { exit, stdout, stderr } = await own.run([
-    'run',
-    ...flags,
-    '--',
-    'sh',
-    '-c',
-    'echo "$QUEUE"; exit 4',
-  ]);
-  expect(stderr).toMatch(/warning: .*REDIS_COMMANDER_HOST.*If it is another service/);
-  expect([exit, stdout]).toEqual([
-    4,
-    expect.stringMatching(/^redis:\/\/default:\w+@127\.0\.0\.1:\d+\S*\?db=1&name=A,b\n$/),
-  ]);
+  const env = { NODE_OPTIONS: '--no-experimental-ffi' };
+  const program = ['--env', 'QUEUE=leader?db=1&name=A,b', '--', 'sh', '-c', 'echo "$QUEUE"; exit 4'];
+  expect(await own.run(['run', ...program], { env })).toMatchObject({
+    exit: 8,
+    stderr: expect.stringMatching(/REDIS_COMMANDER_HOST.*may be harmless, but[^]*If it is another service/),
+  });
+  expect(
+    await own.run(['run', '--nodes', '1', '--env', 'REDIS_COMMANDER_HOST=keep', ...program], { env }),
+  ).toMatchObject({
+    exit: 4,
+    stdout: expect.stringMatching(/^redis:\/\/default:\w+@127\.0\.0\.1:\d+\S*\?db=1&name=A,b\n$/),
+  });
+  expect((await own.run(['doctor'], { env })).stdout).toContain('Their ports stay open');
 });
 
 test('`up` starts no second store, so it refuses a variable for that', async () => {
   enterProject({
-    'replab.yaml':
-      'engine: postgres\nwith: redis\ncheck: wrong-database\nsetup: "true"\nenv: { QUEUE: redis }',
+    'replab.yaml': 'engine: postgres\nwith: redis\nsetup: "true"\nenv: { QUEUE: redis }',
     '.env': 'QUEUE=redis://db.invalid',
   });
   expect(await own.run(['up'])).toMatchObject({
     exit: 8,
-    stderr: expect.stringMatching(/QUEUE \(in \.env\)(?![^]*keep)/),
+    stderr: expect.stringMatching(/QUEUE \(in \.env\)[^]*starts no second store/),
   });
 });
 
@@ -106,7 +101,7 @@ test('the library warns of a setup that fails without a connection', async () =>
 });
 
 test.runIf(hasClients())('the advised line, `keep` and constants reach the program', async () => {
-  enterProject({ 'replab.yaml': 'nodes: 1\ncheck: wrong-database\n', '.env': 'REDIS_ADDR=db.invalid:1' });
+  enterProject({ 'replab.yaml': 'nodes: 1\n', '.env': 'REDIS_ADDR=db.invalid:1' });
   const { stderr } = await own.run(['run', '--', 'true']);
   appendFileSync('replab.yaml', /`(env: \{.*?\})`/.exec(stderr)![1]!);
   const flags = ['QUEUE=keep', 'MODE=Fast, please', 'CACHE==redis'].flatMap((entry) => ['--env', entry]);
@@ -119,17 +114,17 @@ test.runIf(hasClients())('the advised line, `keep` and constants reach the progr
   });
 });
 
-test('with the check, nothing follows a setup that made no connection, and tests without one do not pass', async () => {
-  enterProject({ 'replab.yaml': 'nodes: 1\ncheck: wrong-database' });
+test('nothing follows a setup that did not use the cluster, and such tests do not pass', async () => {
+  enterProject({ 'replab.yaml': 'nodes: 1' });
   const { exit, stderr } = await own.run(['run', '--setup', 'true', '--', 'touch', 'ran']);
   expect([exit, existsSync('ran')]).toEqual([8, false]);
   expect(stderr).toContain('--setup made no connection');
-  expect(
-    await own.run(['run', '--quiet', '--setup', 'replab put x 1 --as-app', '--', 'replab', 'put', 'x', '2']),
-  ).toMatchObject({
+  // A call of replab counts, but only for the command that made it.
+  expect(await own.run(['run', '--quiet', '--setup', 'replab status', '--', 'true'])).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('wrong-database is not decided'),
+    stderr: expect.stringContaining('nothing used the cluster'),
   });
+  expect(await own.run(['run', '--', 'replab', 'status'])).toMatchObject({ exit: 0 });
 });
 
 describe.runIf(hasClients())('a server with the address of its database in its source', () => {
@@ -138,23 +133,14 @@ describe.runIf(hasClients())('a server with the address of its database in its s
     ['wrong-database', 8],
   ] as const)('gets one probe with --check %s, which is not blamed', async ([check, code]) => {
     enterProject({});
-    let connections = 0;
-    const mine = createServer((socket) => {
-      connections += 1;
-      socket
-        .on('error', () => {})
-        .resume()
-        .end();
-    }).listen(0, '127.0.0.1');
-    atEnd(() => void mine.close());
-    await once(mine, 'listening');
-    const write = `bash -c "echo INSERT > /dev/tcp/127.0.0.1/${(mine.address() as AddressInfo).port}" && echo >> probes`;
+    const mine = await startOwnDatabase();
+    const write = `${mine.write} && echo >> probes`;
 
     const flags = ['--check', check, '--serve', serveLine(write)];
     const { exit, stdout, stderr } = await own.run(['drill', ...flags, '--', 'sh', '-c', sendRequest]);
     expect(stdout + stderr).toMatch(/server made no connection to the cluster[^]*`env`/);
     expect(stdout + stderr).not.toMatch(/REPLAB_PROBE|proves nothing/);
-    expect([exit, connections, readFileSync('probes', 'utf8')]).toEqual([code, 1, '\n']);
+    expect([exit, mine.connections, readFileSync('probes', 'utf8')]).toEqual([code, 1, '\n']);
   });
 });
 
@@ -166,6 +152,17 @@ test('a `.env` that is a named pipe stays unopened, so the program gets what its
     stdio: 'ignore',
   });
   atEnd(() => void writer.kill());
-  const { exit, stderr } = await own.run(['run', '--nodes', '1', '--', 'grep', '-q', 'API_KEY', '.env']);
+  const { exit, stderr } = await own.run([
+    'run',
+    '--nodes',
+    '1',
+    '--check',
+    'no-unused-cluster',
+    '--',
+    'grep',
+    '-q',
+    'API_KEY',
+    '.env',
+  ]);
   expect(exit, stderr).toBe(0);
 });

@@ -99,7 +99,10 @@ export class UserServer implements RunServer {
   }
 
   /** As `start`, but shows the output of a server that does not become ready, and throws `serve-failed`. `stores` has the main store first. */
-  async require(host: Pick<ProgramHost, 'announce'>, stores: readonly WatchedStore[]): Promise<void> {
+  async require(
+    host: Pick<ProgramHost, 'announce' | 'explainClosedPorts'>,
+    stores: readonly WatchedStore[],
+  ): Promise<void> {
     this.#stores = stores;
     const from = this.output.size;
     const reason = await this.start();
@@ -107,7 +110,12 @@ export class UserServer implements RunServer {
   }
 
   /** Shows the output since `from`, and throws `serve-failed`. */
-  async refuse(host: Pick<ProgramHost, 'announce'>, reason: string, from = 0): Promise<never> {
+  async refuse(
+    host: Pick<ProgramHost, 'announce' | 'explainClosedPorts'>,
+    reason: string,
+    from = 0,
+  ): Promise<never> {
+    host.explainClosedPorts();
     const output = this.output.read(from);
     if (output.trim() !== '') host.announce(excerptOutput({ output }, 20).join('\n'));
 

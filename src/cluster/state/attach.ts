@@ -15,6 +15,7 @@ import { labRoots } from './lab-cluster.ts';
 import { isAlive, processStateOf } from '../os/process-identity.ts';
 import { endProcesses } from './leftovers.ts';
 import { pollUntil } from '../os/poll.ts';
+import { noteProgramCall } from './program-calls.ts';
 import {
   clusterDir,
   listClusters,
@@ -66,6 +67,7 @@ export async function attach(
     isDone: (seen) => seen.greeted !== null,
   });
   if (greeted === null) throw unresponsiveError(name, record, deadlineMs);
+  noteProgramCall(dir, name);
   return { ...greeted, record, dir };
 }
 

@@ -25,7 +25,7 @@ export interface NamedUrl {
   readonly store?: 'second' | 'any';
   /** The variable gets this text instead of a URL. */
   readonly constant?: string;
-  /** The variable keeps the user's own value, and the check `wrong-database` allows it. */
+  /** The variable keeps the user's own value, and its ports stay open. The name may be a port itself, as in `6379=keep`. */
   readonly isKept?: true;
 }
 
@@ -59,7 +59,7 @@ const schemeWord = /^[a-z][\w+.:-]*:\/\/$/;
 export const envOption = repeated(
   parsedOption(
     'NAME[=WHICH]',
-    'also pass a URL in this variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, leader?PARAMETERS, keep (your own value), or a constant',
+    'also pass a URL in this variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, leader?PARAMETERS, keep (your own value), or a constant; PORT=keep leaves a port open',
     parseNamedUrl,
   ),
 );
@@ -72,11 +72,6 @@ export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes:
     if (options['format']?.startsWith('jdbc') === true && engine.urlForms?.jdbc === undefined)
       throw usageError('up', `--env ${name} has no URL. The engine ${engine.name} has no JDBC driver.`);
   }
-}
-
-/** Whether the URL leads to single nodes or Sentinels, and not to an address of the cluster. */
-export function namesNodes({ node, options }: NamedUrl): boolean {
-  return node !== null || 'sentinel' in options || options['format']?.endsWith('hosts') === true;
 }
 
 /** The value of a variable, from the lines that `replab url` prints. */
@@ -103,8 +98,11 @@ export function addParameters(url: string, parameters: readonly string[] = []): 
 }
 
 export function parseNamedUrl(given: string): NamedUrl {
-  const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.*))?$/s.exec(given) ?? [];
-  if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
+  const [, name, which = 'leader'] = /^([A-Za-z_]\w*|[1-9]\d{0,4}(?==keep$))(?:=(.*))?$/is.exec(given) ?? [];
+  if (name === undefined)
+    throw new UsageError(
+      'the name of a variable, such as DB_URL or READ_URL=replicas, or a port as in 6379=keep',
+    );
   if (which === '')
     throw new UsageError(
       `a value after the =. An empty constant is ${name}==, or \`${name}: =\` in replab.yaml`,

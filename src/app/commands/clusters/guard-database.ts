@@ -1,19 +1,43 @@
-/** Warns of each way in which a program may reach the user's own database. With `--check wrong-database`, it refuses the start. */
+/**
+ * The check `wrong-database` keeps a program away from the user's own databases. Before the start, it refuses what it can see,
+ * such as an unmapped POSTGRES_URL in `.env`. Then the kernel closes the ports of those databases to each command of the user.
+ */
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { whyNoLandlock } from '../../../cluster/os/landlock.ts';
+import type { Variables } from '../../../cluster/servers/client-variables.ts';
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { findEngineOf } from '../../../engines/engine-names.ts';
 import { findEngine } from '../../../engines/engines.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { closePorts } from '../../programs/processes/restricted-spawn.ts';
+import {
+  describeClosedPorts,
+  isHarmless,
+  listClosedPorts,
+  listNamedPorts,
+} from '../../project/closed-ports.ts';
+import { readProjectFiles, type Launch } from '../../project/launch.ts';
 import { findHazards } from '../../project/wrong-database.ts';
 import type { Context } from '../command.ts';
-import { isChecked, type CheckValues } from './check-option.ts';
+import { withCluster } from '../shared/with-cluster.ts';
+import { isChecked } from './check-option.ts';
 import type { StartValues } from './up-options.ts';
 
-type GuardedValues = StartValues & {
-  readonly with?: string | null;
-  readonly serve?: string | null;
-  readonly upstream?: string | null;
-};
+export interface DatabaseGuard {
+  /** Returns the variables with which a program starts restricted. The ports of `clusters` stay open, and so do `ownPorts`. */
+  closePorts(clusters: readonly string[], ownPorts?: readonly number[]): Promise<Variables>;
+  /** Says once which ports were closed, and how to map or keep each. */
+  explainClosedPorts(this: void): void;
+}
+
+/** The options that take a shell command, beside `setup`. */
+const commandOptions = ['serve', 'ready', 'before-each', 'verify', 'count'] as const;
+
+type GuardedValues = StartValues &
+  Readonly<Partial<Record<'with' | 'upstream' | (typeof commandOptions)[number], string | null>>>;
 
 /** `cluster`: the name for the new cluster, whose kept data may decide the engine. `argv`: the user's command, if any. */
 export function guardDatabase(
@@ -21,36 +45,84 @@ export function guardDatabase(
   cluster: string,
   options: GuardedValues,
   argv: readonly string[] = [],
-): void {
+): DatabaseGuard {
+  const launch = describeLaunch(context, cluster, options, argv);
+  const project = readProjectFiles(launch);
+  const named = listNamedPorts(project);
+  const whyOpen = whyNoLandlock();
+  const isClosing = whyOpen === null && isChecked(options, 'wrong-database');
+  let closed = isClosing ? listClosedPorts(launch, project, named) : [];
+
+  for (const hazard of findHazards(launch, project, named)) {
+    const { detail, advice, isCertain } = hazard;
+    if (!isCertain && isHarmless(hazard, launch, named, closed)) continue;
+    const doubt = isCertain || whyOpen === null ? '' : ` It may be harmless, but ${whyOpen}.`;
+    const error = new ReplabError('wrong-database', { detail: detail + doubt, advice });
+    if (isChecked(options, 'wrong-database')) throw error;
+    context.warn(`${describeError(error).what} ${detail}`);
+  }
+  for (const sentence of isClosing ? [...project.unreadable.values(), ...project.unreadableCompose] : [])
+    context.warn(`${sentence} A database at an unusual port may stay open to your program.`);
+
+  // The rules take a tenth of a second, which passes while the cluster starts. A failure shows when they are needed.
+  if (closed.length > 0) closePorts(closed).catch(() => {});
+  let isExplained = false;
+  return {
+    async closePorts(clusters, ownPorts = []) {
+      if (closed.length === 0) return {};
+      const snapshots = await awaitAll(
+        clusters.map((name) => withCluster({ ...context, cluster: name }, (one) => one.recentSnapshot())),
+      );
+      const open = new Set([...ownPorts, ...snapshots.flatMap(listClusterPorts)]);
+      closed = closed.filter((port) => !open.has(port));
+      return await closePorts(closed);
+    },
+    explainClosedPorts() {
+      if (closed.length > 0 && !isExplained)
+        context.warn(describeClosedPorts(launch, project, named, closed));
+      isExplained = true;
+    },
+  };
+}
+
+function describeLaunch(
+  context: Context,
+  cluster: string,
+  options: GuardedValues,
+  argv: readonly string[],
+): Launch {
+  const isUpstream = Boolean(options.upstream);
   const kept = readRecord(clusterDir(context.root, cluster));
   const keptEngine = kept.type === 'record' ? findEngine(kept.record.spec.engine) : null;
-  const stores = [keptEngine ?? findEngineOf(options.engine)];
-  if (typeof options.with === 'string') stores.push(findEngineOf(options.with));
+  const main = keptEngine ?? findEngineOf(options.engine);
+  const stores = typeof options.with === 'string' ? [main, findEngineOf(options.with)] : [main];
 
-  const hazards = findHazards({
-    stores,
+  // With --upstream, the commands that inspect the data are meant to reach the user's database.
+  const commands = commandOptions.filter((name) => !isUpstream || !['verify', 'count'].includes(name));
+  const lines = [
+    options.setup,
+    ...commands.map((name) => options[name]),
+    context.fileCommand ?? argv.join(' '),
+  ];
+  return {
+    stores: isUpstream && options.engine === null ? [] : stores,
     isEngineChosen: options.engine !== null || keptEngine !== null,
     ignoresSecondStore: context.ignoresSecondStore === true,
-    isUpstream: Boolean(options.upstream),
-    hasFixedPort: Boolean(options.port || options.upstream),
+    canAddRedis: options.with === null && !isUpstream && hasSql(main),
+    isUpstream,
+    fixedPort: options.port,
     env: options.env,
-    commands: [options.setup ?? '', options.serve ?? '', context.fileCommand ?? argv.join(' ')],
+    commands: lines.filter((line) => typeof line === 'string'),
     optionsFile: context.optionsFile,
-  });
-  for (const { detail, advice, isCertain } of hazards) {
-    const error = new ReplabError('wrong-database', { detail, advice });
-    if (isCertain) reportWrongDatabase(context, options, error);
-    else context.warn(formatWarning(error));
-  }
+  };
 }
 
-/** Throws the error with `--check wrong-database`, and else prints it as a warning. */
-export function reportWrongDatabase(context: Context, options: CheckValues, error: ReplabError): void {
-  if (isChecked(options, 'wrong-database')) throw error;
-  context.warn(`${formatWarning(error)} \`--check wrong-database\` makes this an error.`);
-}
-
-function formatWarning(error: ReplabError): string {
-  const { what, why, fix } = describeError(error);
-  return `${what} ${why} ${fix}`;
+/** Kept data bring their ports back, and the user's shell may still name them, from `replab env`. */
+function listClusterPorts({ addresses, replicaAddresses = [], nodes }: Snapshot): readonly number[] {
+  const ofNodes = nodes.flatMap(({ address: { clientAt, ...others } }) => [
+    ...Object.values(clientAt),
+    ...Object.values(others),
+  ]);
+  const all = [...[...addresses, ...replicaAddresses].map(({ address }) => address), ...ofNodes];
+  return all.map((address) => Number(address?.split(':').at(-1)));
 }

@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { takeProgramCall } from '../../../cluster/state/program-calls.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
 import { adviseOnConnecting } from '../../programs/stores.ts';
@@ -8,7 +9,7 @@ import type { Context } from '../command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
 import type { StartValues } from './up-options.ts';
-import { reportWrongDatabase } from './guard-database.ts';
+import { isChecked } from './check-option.ts';
 
 /** `what`: the command or the option that would start a program. */
 export function refuseProgramInLab({ startsPrograms }: Context, command: string, what: string): void {
@@ -25,7 +26,10 @@ export async function runSetupCommand(
   second?: string,
 ): Promise<void> {
   refuseProgramInLab(context, 'up', '--setup');
-  const variables = await buildProgramEnv(context, cluster, options.env, second);
+  const variables = {
+    ...(await buildProgramEnv(context, cluster, options.env, second)),
+    ...(await options.guard!.closePorts(second === undefined ? [cluster.name] : [cluster.name, second])),
+  };
   // Beside a schema from --init, a setup may only seed the second store.
   const otherStore = options.init.length > 0 ? second : undefined;
   const before = await countConnections(context, cluster, otherStore);
@@ -37,18 +41,18 @@ export async function runSetupCommand(
 
   // A setup may take its cluster down, and its own failure then says more.
   const after = await countConnections(context, cluster, otherStore).catch(() => null);
-  if (after === before) {
-    const error = new ReplabError('wrong-database', {
-      detail: 'The command of --setup made no connection to the cluster.',
-      advice: `${capitalize(adviseOnConnecting(cluster.kind.engine))}. A step that needs no database, such as a build, can run before replab.`,
+  const isUnused = !takeProgramCall(cluster.dir) && after === before;
+  if (code === 0 && !(isUnused && isChecked(options, 'unused-cluster'))) return;
+
+  options.guard!.explainClosedPorts();
+  const detail = 'The command of --setup made no connection to the cluster.';
+  if (code === 0)
+    throw new ReplabError('wrong-database', {
+      detail,
+      advice: `${capitalize(adviseOnConnecting(cluster.kind.engine))}. If the setup needs no database, as a build does, run it before replab, or pass \`--check no-unused-cluster\`.`,
     });
-    if (code === 0) reportWrongDatabase(context, options, error);
-    else
-      context.warn(
-        'The command of --setup made no connection to the cluster. If it has tried your own database, map its variables with `env` before you try again.',
-      );
-  }
-  if (code !== 0) throw new ReplabError('setup-failed', { exitCode: code });
+  if (isUnused) context.warn(detail);
+  throw new ReplabError('setup-failed', { exitCode: code });
 }
 
 /** All that programs have opened so far, also to the cluster named `other`. */

@@ -7,6 +7,7 @@ import type { Option, ValuesOf } from '../command.ts';
 import { files, fixed, fixedAnd } from '../shared/completes.ts';
 import { withCompletion, oneOf, repeated, text, choice, integer } from '../params.ts';
 import { presetOption } from '../shared/presets.ts';
+import type { DatabaseGuard } from './guard-database.ts';
 import { envOption } from './env-option.ts';
 import { presetNames } from './regions.ts';
 import { engineNames, engines } from '../../../engines/engines.ts';
@@ -103,6 +104,8 @@ export type StartValues = ValuesOf<typeof startOptions> & {
   readonly isResetOften?: true;
   /** The last step before that baseline is saved. */
   readonly prepare?: (cluster: ClusterConnection) => Promise<void>;
+  /** Closes the user's own databases to the command of `--setup`. */
+  readonly guard?: DatabaseGuard;
   /** With `--with`: gives the name of the second store's cluster once that is up. */
   readonly awaitSecond?: () => Promise<string>;
 };

@@ -73,9 +73,11 @@ export const upCommand = defineCommand({
   unwindMs: 5000,
   async run(context, { options }): Promise<CommandResult> {
     const cluster = context.cluster ?? defaultName;
-    if (options.setup !== null && context.startsPrograms)
+    const guard =
+      options.setup !== null &&
+      context.startsPrograms &&
       (await import('./guard-database.ts')).guardDatabase(context, cluster, options);
-    const launched = await startCluster(context, cluster, options);
+    const launched = await startCluster(context, cluster, { ...options, ...(guard && { guard }) });
     const { kind, snapshot } = launched;
     const { name } = launched.spec;
     if (options.foreground) return { kind: 'stream', items: foreground(context, launched) };

@@ -20,7 +20,6 @@ import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '..
 import { createProgramHider } from '../../programs/program-secrets.ts';
 import { nameSecondCluster } from '../../programs/stores.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
-import { namesNodes } from '../clusters/env-option.ts';
 import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { commandKeys, type ProgramCommand } from '../shared/program-commands.ts';
@@ -57,7 +56,7 @@ export async function hostProgram(
   const stores = requireStores(command, options);
   // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
   const cluster = context.typedCluster ?? nameNewCluster(command);
-  guardDatabase(context, cluster, options, program.argv);
+  const guard = guardDatabase(context, cluster, options, program.argv);
   const hideSecrets = createProgramHider(context, program.command, options);
   return {
     ...context,
@@ -65,11 +64,18 @@ export async function hostProgram(
     stores,
     cluster,
     hideSecrets,
-    givesNodeAddresses: options.env.some(namesNodes),
     isChecked: (name) => isChecked(options, name),
     isNamed: (name) => isNamed(options, name),
+    explainClosedPorts: guard.explainClosedPorts,
     start: (name, prepare, stop) =>
-      startForProgram({ ...context, cluster: name }, command, options, hideSecrets, prepare, stop),
+      startForProgram(
+        { ...context, cluster: name },
+        command,
+        { ...options, guard },
+        hideSecrets,
+        prepare,
+        stop,
+      ),
   };
 }
 
@@ -170,11 +176,13 @@ async function startForProgram(
   stop = context.signal,
 ): Promise<ProgramCluster> {
   const reservation = new AbortController();
-  const [port, sparePort] = await reservePorts(options.serve === null ? 0 : 2, reservation.signal);
+  const ownPorts = await reservePorts(options.serve === null ? 0 : 2, reservation.signal);
+  const [port, sparePort] = ownPorts;
   const name = context.cluster!;
   const names = options.with === null ? [name] : [name, nameSecondCluster(name)];
   const buildEnv: ProgramCluster['buildEnv'] = async (cluster) => ({
     ...(await buildProgramEnv(context, cluster, options.env, names[1])),
+    ...(await options.guard!.closePorts(names, ownPorts)),
     ...(port !== undefined && { PORT: String(port), REPLAB_SPARE_PORT: String(sparePort) }),
   });
   const stoppable = { ...context, signal: AbortSignal.any([context.signal, stop]) };

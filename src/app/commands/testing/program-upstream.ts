@@ -20,7 +20,7 @@ import type { CheckName } from '../../programs/host.ts';
 import { isSchemeOf } from '../../project/connection-strings.ts';
 import { isChecked, isNamed } from '../clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
-import { guardDatabase } from '../clusters/guard-database.ts';
+import { guardDatabase, type DatabaseGuard } from '../clusters/guard-database.ts';
 import type { Context } from '../command.ts';
 import { checkCommand, nameNewCluster, writePage, type CommandValues } from './program-cluster.ts';
 
@@ -40,8 +40,8 @@ export async function hostUpstream(
   // No cluster has this name, so the checks that look for one find none.
   const cluster = nameNewCluster('drill');
   const engine = findEngineOfScheme(address);
-  if (engine !== undefined)
-    guardDatabase(context, cluster, { ...options, engine: engine.name, env: named }, program.argv);
+  const guarded = { ...options, engine: engine?.name ?? null, env: named, port: address.port };
+  const guard = guardDatabase(context, cluster, guarded, program.argv);
 
   return {
     ...context,
@@ -50,10 +50,10 @@ export async function hostUpstream(
     stores: [upstreamStore],
     upstream: address,
     hideSecrets: createProgramHider(context, program.command, options),
-    givesNodeAddresses: false,
     isChecked: (name) => isChecked(options, name) && !ignored.includes(name),
     isNamed: (name) => isNamed(options, name),
-    start: (name) => openUpstream(context, name, address, named),
+    explainClosedPorts: guard.explainClosedPorts,
+    start: (name) => openUpstream(context, name, address, named, guard),
   };
 }
 
@@ -94,6 +94,7 @@ async function openUpstream(
   name: string,
   address: UpstreamAddress,
   named: readonly NamedUrl[],
+  guard: DatabaseGuard,
 ): Promise<DrillStores> {
   const server = await findServer(address);
   context.warn(
@@ -114,6 +115,7 @@ async function openUpstream(
     },
     buildEnv: async () => ({
       ...buildUpstreamEnv(address, upstream!.port, named),
+      ...(await guard.closePorts([], [upstream!.port, port!, sparePort!])),
       PORT: String(port),
       REPLAB_SPARE_PORT: String(sparePort),
     }),

@@ -31,7 +31,7 @@ export const runProgramCommand = defineCommand({
   options: withModeFlags({ ...startOptions, ...runOptions, ...readCheckOptions }),
   mainOptions: ['engine', 'with', 'init', 'setup', 'env', 'lag', 'check', 'leave-up'],
   examples: [
-    { run: 'replab run -- printenv REDIS_URL', does: 'run a program on three built-in nodes' },
+    { run: 'replab run -- replab put x 1', does: 'run a program on three built-in nodes' },
     {
       run: `replab run --engine postgres --lag 1s -- psql -c 'select 1'`,
       does: 'run it on PostgreSQL, with one second of replication lag',

@@ -7,6 +7,7 @@ import {
 import { shortDuration } from '../../../lib/duration.ts';
 import { runCaptured, type CapturedRun } from '../captured-run.ts';
 import type { Series } from '../series.ts';
+import { closedPortsVariable } from '../processes/restricted-spawn.ts';
 import { UserServer } from '../user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
 import type { DrillHost, DrillStores, JobStores } from './job-stores.ts';
@@ -202,8 +203,11 @@ export class DrillJob {
 
     const scenario = drillScenarios[task.scenario];
     const { verify, count, timeout, only } = options;
+    // With --upstream, these commands inspect the user's own database, in whatever way.
+    const unrestricted = { ...setting, variables: { ...setting.variables, [closedPortsVariable]: null } };
+    const inspecting = host.upstream === undefined ? setting : unrestricted;
     const toRunner = (line: string | null): (() => Promise<CapturedRun>) | null =>
-      line === null ? null : () => runCaptured(['/bin/sh', '-c', line], setting, timeout ?? verifyMs);
+      line === null ? null : () => runCaptured(['/bin/sh', '-c', line], inspecting, timeout ?? verifyMs);
     const hasCheck = scenario.check !== undefined && host.isChecked(scenario.check);
     started.trial = new ScenarioTrial({
       ...stores,

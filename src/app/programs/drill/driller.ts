@@ -66,11 +66,13 @@ export class Driller {
       const { outcome, output, course } = await runner.run(task);
       signal.throwIfAborted();
       const isUnconnected = outcome instanceof ScenarioStop && outcome.kind === 'unconnected';
+      const isBadProbe = outcome instanceof ScenarioStop && outcome.kind === 'bad-probe';
+      const hasFailedCommand = outcome instanceof ScenarioStop && outcome.details.errors !== undefined;
+      if (isUnconnected || isBadProbe || hasFailedCommand) this.#parts.host.explainClosedPorts();
       if (isUnconnected && this.#parts.host.isChecked('wrong-database')) throw refuseUnconnected(outcome);
       const judgement = outcome instanceof ScenarioStop ? outcome.toJudgement() : outcome;
       const run = { ...names, ...judgement, tookMs: Math.round(performance.now() - beganMs), output, course };
       this.#parts.addRun(run);
-      const isBadProbe = outcome instanceof ScenarioStop && outcome.kind === 'bad-probe';
       if (mayStayUp && (isBadProbe || isUnconnected || this.#parts.isNewFailure(run))) {
         this.failedCluster ??= this.#parts.series.clusters[job]!;
         // The gate would hold the queries with which the user inspects the cluster.

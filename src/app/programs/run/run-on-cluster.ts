@@ -30,6 +30,8 @@ import { acceptReads, openAcceptedReads, type ReviewedReads } from './accept-rea
 import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
 import { describeAcceptedFile, describeReads } from './read-report-text.ts';
 import { judgeReadReport } from './read-verdict.ts';
+import { findFailedChecks, type FailedCheck } from './run-checks.ts';
+import { takeProgramCall } from '../../../cluster/state/program-calls.ts';
 import { startCheck, type CheckOptions } from './start-check.ts';
 
 type RunValues = HostedOptions & CheckOptions & AcceptOptions & { readonly 'leave-up': boolean };
@@ -42,9 +44,14 @@ interface Ended {
   readonly server?: { readonly crash: string | null; readonly output: string };
 }
 
-interface ReviewedRun extends Ended {
+interface WatchedRun {
+  readonly ended: Ended;
   /** A snapshot of each store from just before the program began. */
   readonly before: readonly Snapshot[];
+  readonly hasCalledReplab: boolean;
+}
+
+interface ReviewedRun extends WatchedRun {
   readonly known: AcceptedResults | null;
 }
 
@@ -54,8 +61,10 @@ interface Review {
   readonly second?: SecondStore & { readonly summary: ProgramSummary | null };
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
-  /** Only with `--check wrong-database`: the program has passed without a connection to the main store. */
+  /** The program has passed, but nothing used the main store. */
   readonly isUnconnected?: true;
+  /** Empty if the command has failed. Stale reads are not among them. */
+  readonly failedChecks: readonly FailedCheck[];
   /** The last of `pages`, which are the files of `--report` that were written. */
   readonly report: string | null;
   readonly pages: readonly string[];
@@ -72,23 +81,27 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
   const known = host.isChecked('stale-reads') ? await openAcceptedReads(host, command, options) : null;
   const started = await host.start(cluster);
   try {
-    const { before, ...ended } = await runUntilEnd(host, started, options);
+    const watched = await runUntilEnd(host, started, options);
+    const { ended } = watched;
     host.logLine(cluster);
+    if (ended.exit !== 0 || ended.server?.crash) host.explainClosedPorts();
     const heading = {
       title: `${basename(command[0]!)} on ${started.title}`,
       verdict: judgeEnd(ended),
     };
-    const { unwritten, pages, ...review } = await reviewRun(
+    const { unwritten, pages, failedChecks, ...review } = await reviewRun(
       host,
       started,
-      { ...ended, before, known },
+      { ...watched, known },
       options,
       heading,
     );
     const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
     const isUndecided = isSpoiled(review);
-    const checked =
-      isUndecided || review.isUnconnected ? exitCodes.inconclusive : (verdict?.exit ?? exitCodes.ok);
+    const exits = [verdict?.exit, ...failedChecks.map((one) => one.exit)];
+    const checked = isUndecided
+      ? exitCodes.inconclusive
+      : ([exitCodes.violated, exitCodes.inconclusive].find((code) => exits.includes(code)) ?? exitCodes.ok);
     const exit = chooseExit(ended, checked, isUndecided, unwritten);
     const leftUp =
       (ended.exit !== 0 || checked === exitCodes.violated) &&
@@ -154,7 +167,7 @@ async function runUntilEnd(
   host: ProgramHost,
   started: ProgramCluster,
   options: RunValues,
-): Promise<Ended & { readonly before: readonly Snapshot[] }> {
+): Promise<WatchedRun> {
   const [variables, before, dir] = await started.useAll(async (clusters) => {
     const main = clusters[0]!;
     if (host.isChecked('stale-reads')) await startCheck(main, options);
@@ -164,7 +177,8 @@ async function runUntilEnd(
       main.dir,
     ] as const;
   }, host.signal);
-  if (options.serve === null) return { ...(await runInTerminal(host, variables, options)), before };
+  const watch = (ended: Ended): WatchedRun => ({ ended, before, hasCalledReplab: takeProgramCall(dir) });
+  if (options.serve === null) return watch(await runInTerminal(host, variables, options));
   const server = new UserServer(options, { variables, dir, signal: host.signal });
   try {
     host.progress(server.describeWait());
@@ -173,7 +187,7 @@ async function runUntilEnd(
       host.signal,
     );
     const ended = await runInTerminal(host, variables, options);
-    return { ...ended, before, server: { crash: await server.findCrash(), output: server.output.read() } };
+    return watch({ ...ended, server: { crash: await server.findCrash(), output: server.output.read() } });
   } finally {
     await server.close();
   }
@@ -205,10 +219,11 @@ async function runInTerminal(
 async function reviewRun(
   host: ProgramHost,
   started: ProgramCluster,
-  { before, known, exit, timedOut }: ReviewedRun,
+  { before, known, ended, hasCalledReplab }: ReviewedRun,
   { report: files, accept }: RunValues,
   heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
+  const { exit, timedOut } = ended;
   const problems: string[] = [];
   const addProblem = (what: string, thrown: unknown): ReplabError => {
     host.signal.throwIfAborted();
@@ -238,12 +253,12 @@ async function reviewRun(
     }
   };
   const found = { ...summaries, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
-  const isUnconnected =
-    host.isChecked('wrong-database') && exit === 0 && !showsConnection(found.summary, host);
-  if (isUnconnected)
-    problems.push(
-      'The check wrong-database is not decided, because replab saw no connection of the program, which may have used another database. Map its variables with `env`, or pass `--check none`.',
-    );
+  const ofStores = [found.summary, ...(found.second ? [found.second.summary] : [])];
+  const failedChecks = exit === 0 ? findFailedChecks(host, { summaries: ofStores, hasCalledReplab }) : [];
+  problems.push(...failedChecks.map(({ sentence }) => sentence));
+  const isUnconnected = failedChecks.some(({ check }) => check === 'unused-cluster');
+  if (isUnconnected) host.explainClosedPorts();
+
   const pages: string[] = [];
   for (const file of files) {
     try {
@@ -264,16 +279,11 @@ async function reviewRun(
   return {
     ...found,
     ...(isUnconnected && { isUnconnected }),
+    failedChecks,
     report: pages.at(-1) ?? null,
     pages,
     unwritten,
   };
-}
-
-/** The connections to single nodes include those of commands such as `replab sql`, which say nothing about the program. */
-function showsConnection(summary: ProgramSummary | null, { givesNodeAddresses }: ProgramHost): boolean {
-  if (summary === null) return false;
-  return countOpened({ ...summary.connections, ...(!givesNodeAddresses && { openedToNodes: 0 }) }) > 0;
 }
 
 async function summarizeStores(
@@ -351,7 +361,11 @@ function describeServer(
 
 function describeEnd(
   started: ProgramCluster,
-  run: Ended & Omit<Review, 'unwritten'> & { readonly command: readonly string[]; readonly leftUp: boolean },
+  run: Ended &
+    Omit<Review, 'unwritten' | 'failedChecks'> & {
+      readonly command: readonly string[];
+      readonly leftUp: boolean;
+    },
   style: Style,
 ): string {
   const { text, tone } = judgeEnd(run);

@@ -1,5 +1,6 @@
 import type { Check } from './check.ts';
 import { clustersCheck } from './clusters.ts';
+import { databaseGuardCheck } from './database-guard.ts';
 import { diskSpaceCheck } from './disk-space.ts';
 import { enginesCheck } from './engines.ts';
 import { labsCheck } from './labs.ts';
@@ -14,6 +15,7 @@ import { stateDirectoryCheck } from './state-directory.ts';
 export const checks = {
   node: nodeCheck,
   limits: limitsCheck,
+  'database-guard': databaseGuardCheck,
   'state-directory': stateDirectoryCheck,
   'disk-space': diskSpaceCheck,
   engines: enginesCheck,
