@@ -92,7 +92,7 @@ test('the program reads the terminal, and gets Ctrl-C once', async () => {
 test('--timeout is a failure, after which --leave-up keeps the cluster and --report writes the page', async () => {
   const own = shell();
   const [report, slide] = [join(tempDir(), 'run.html'), join(tempDir(), 'run.svg')];
-  expect(await own.json('run', '--nodes=1', '--leave-up', '--', 'true')).toMatchObject({
+  expect(await own.json('run', '--nodes=1', '--leave-up', '--', 'sh', '-c', 'replab url >&2')).toMatchObject({
     exit: 0,
     leftUp: false,
   });

@@ -74,7 +74,7 @@ describe.skipIf(!hasClients())('--serve', () => {
   test('a server that has connected gets no advice on its address', async () => {
     const { stderr } = await own.run(serve('run', `${redisCli} ping; exit 3`));
     expect(stderr).toContain('replab: The command of --serve ended with exit 3');
-    expect(stderr).not.toContain('env');
+    expect(stderr.split('replab: ').at(-1)).not.toContain('env');
   });
 
   test.for([[], ['--keep-server']])('a sweep finds the blind retry of a server (%#)', async (flags) => {

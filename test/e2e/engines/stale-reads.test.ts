@@ -326,7 +326,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
 
   test('passes a program that reads at no replica, and warns even with --quiet', async () => {
     const flags = ['--quiet', '--engine', 'postgres', '--nodes', '2', '--check', 'stale-reads'];
-    const { exit, stderr } = await shell().say(['run', ...flags, '--', 'true']);
+    const { exit, stderr } = await shell().say(['run', ...flags, '--', 'replab', 'url']);
     expect([exit, stderr]).toEqual([
       0,
       expect.stringContaining('nothing to judge: no read went to a replica'),
