@@ -34,11 +34,6 @@ test.for([
   ],
   ['the default engine is no choice', [], 'Choose its engine'],
   [
-    'a host needs its port',
-    ['--engine', 'postgres', '--env', 'DB_URL', '--env', 'H=host', '--env', 'REDIS_PORT=port'],
-    'but no port',
-  ],
-  [
     'a loader can override `env`',
     ['--engine', 'postgres', '--env', 'DB_URL', '--setup', '. ./.env'],
     'uses `source .env`',
@@ -129,7 +124,7 @@ test('nothing follows a setup that did not use the cluster, and such tests do no
 
 describe.runIf(hasClients())('a server with the address of its database in its source', () => {
   test.for([
-    ['none', 2],
+    ['unused-cluster', 2],
     ['wrong-database', 8],
   ] as const)('gets one probe with --check %s, which is not blamed', async ([check, code]) => {
     enterProject({});

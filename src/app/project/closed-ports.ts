@@ -63,11 +63,11 @@ export function isHarmless(
   named: readonly NamedPort[],
   closed: readonly number[],
 ): boolean {
-  // Of a file that replab cannot read, at least the default ports are closed.
-  if (variables.length === 0) return closed.length > 0;
-
-  const isSafe = ({ port, isLocal }: NamedPort): boolean =>
+  const isSafe = ({ port, isLocal }: Pick<NamedPort, 'port' | 'isLocal'>): boolean =>
     closed.includes(port) || isKept(launch, String(port)) || (port === launch.fixedPort && isLocal);
+  if (variables.length === 0)
+    return launch.stores.every((store) => isSafe({ port: store.variables.defaultPort!, isLocal: true }));
+
   const byPlace = Map.groupBy(named, ({ name, source }) => `${name} ${source}`);
   return variables.every(({ name, source }) => byPlace.get(`${name} ${source}`)?.every(isSafe) === true);
 }

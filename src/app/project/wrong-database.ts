@@ -36,7 +36,7 @@ export interface Hazard {
   readonly advice: string;
   /** Otherwise the program may well use the cluster. */
   readonly isCertain: boolean;
-  /** The variables through which it would reach that database. Empty if replab cannot tell. */
+  /** The variables through which it would reach that database. Empty if it would use the default port of a store. */
   readonly variables: readonly Pick<ProjectVariable, 'name' | 'source'>[];
 }
 
@@ -142,7 +142,7 @@ function describeUnmapped(launch: Launch, entries: readonly EnvEntry[], advice?:
   return hazards;
 }
 
-/** `DB_HOST: host` without a mapping to `port`: 127.0.0.1 with the default port is the user's own server. */
+/** `DB_HOST: host` without a mapping to `port`: 127.0.0.1 with the default port is the user's own server. But the program may read PGPORT. */
 function findMissingPorts({ env, stores }: Launch, inFiles: readonly ProjectVariable[]): readonly Hazard[] {
   const alwaysSet = listDefaultNames(stores);
   const hazards: Hazard[] = [];
@@ -153,7 +153,7 @@ function findMissingPorts({ env, stores }: Launch, inFiles: readonly ProjectVari
     if (host === undefined || clientPort !== undefined || mappings.some(({ part }) => part === 'port'))
       continue;
     const detail = `\`env\` gives it the host in ${host.name}, but no port.`;
-    hazards.push({ detail, advice: 'Map a variable to `port` too.', isCertain: true, variables: [] });
+    hazards.push({ detail, advice: 'Map a variable to `port` too.', isCertain: false, variables: [] });
   }
   return hazards;
 }

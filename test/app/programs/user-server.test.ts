@@ -69,7 +69,9 @@ describe('a server that does not start', () => {
     const setting = { variables, signal: new AbortController().signal, dir: tempDir() };
     const server = new UserServer({ serve: 'exit 3', ready: null, ...options } as ServeOptions, setting);
     onTestFinished(() => server.close());
-    const thrown = await server.require({ announce() {} }, stores).catch((error: unknown) => error);
+    const thrown = await server
+      .require({ announce() {}, explainClosedPorts() {} }, stores)
+      .catch((error: unknown) => error);
     return describeError(thrown as ReplabError);
   }
 

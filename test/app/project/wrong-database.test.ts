@@ -186,6 +186,8 @@ test.for([
   ['SHOP_DB_HOST=localhost', [], 'refused'],
   [`DATABASE_URL=${url}\nDB_HOST=localhost`, [], 'refused'],
   ['POSTGRES_HOST=db\nPGPORT=5432', ['POSTGRES_HOST=host'], 'safe'],
+  ['A=1', ['H=host', 'REDIS_PORT=port'], 'closed'],
+  ['LOG=postgres://localhost', ['H=host', 'LOG=keep'], 'refused'],
   ['DB_DSN=pgsql:host=db.invalid', [], 'refused'],
   ['DB_CLIENT=better-sqlite3', [], 'refused'],
   ['DB_CLIENT=better-sqlite3', ['DB_CLIENT=pg'], 'safe'],

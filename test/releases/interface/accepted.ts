@@ -65,4 +65,9 @@ export const accepted: readonly Accepted[] = [
     difference: /^library: .*\.(code|why): can now be 'init-changed'$/,
     why: 'It is the code of a new refusal, for which the changelog has the step.',
   },
+  {
+    difference:
+      /^programs-\w+: run -- (true|sh -c 'test "\$SHOP_URL"') \.(\$\?|outcome): no longer (0|'ok')$/,
+    why: 'A run that uses no cluster has tested nothing. The changelog has the step.',
+  },
 ];

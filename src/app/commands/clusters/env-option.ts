@@ -59,7 +59,7 @@ const schemeWord = /^[a-z][\w+.:-]*:\/\/$/;
 export const envOption = repeated(
   parsedOption(
     'NAME[=WHICH]',
-    'also pass a URL in this variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, leader?PARAMETERS, keep (your own value), or a constant; PORT=keep leaves a port open',
+    'also pass a URL in this variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, leader?PARAMETERS, keep (your own value, or with 6379=keep that port), or a constant',
     parseNamedUrl,
   ),
 );

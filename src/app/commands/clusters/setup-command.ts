@@ -30,9 +30,7 @@ export async function runSetupCommand(
     ...(await buildProgramEnv(context, cluster, options.env, second)),
     ...(await options.guard!.closePorts(second === undefined ? [cluster.name] : [cluster.name, second])),
   };
-  // Beside a schema from --init, a setup may only seed the second store.
-  const otherStore = options.init.length > 0 ? second : undefined;
-  const before = await countConnections(context, cluster, otherStore);
+  const before = await countConnections(context, cluster, second);
   context.progress('');
   const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
   const code = await awaitUserProgram(program, context.signal);
@@ -40,7 +38,7 @@ export async function runSetupCommand(
   context.signal.throwIfAborted();
 
   // A setup may take its cluster down, and its own failure then says more.
-  const after = await countConnections(context, cluster, otherStore).catch(() => null);
+  const after = await countConnections(context, cluster, second).catch(() => null);
   const isUnused = !takeProgramCall(cluster.dir) && after === before;
   if (code === 0 && !(isUnused && isChecked(options, 'unused-cluster'))) return;
 

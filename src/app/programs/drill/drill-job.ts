@@ -212,7 +212,7 @@ export class DrillJob {
     started.trial = new ScenarioTrial({
       ...stores,
       isSecondStore: task.storeIndex > 0,
-      needsMainStore: host.isChecked('wrong-database'),
+      needsMainStore: host.isNamed('wrong-database'),
       scenario,
       withinMs: options.within,
       outageMs: options.outage,

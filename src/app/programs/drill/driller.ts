@@ -69,7 +69,8 @@ export class Driller {
       const isBadProbe = outcome instanceof ScenarioStop && outcome.kind === 'bad-probe';
       const hasFailedCommand = outcome instanceof ScenarioStop && outcome.details.errors !== undefined;
       if (isUnconnected || isBadProbe || hasFailedCommand) this.#parts.host.explainClosedPorts();
-      if (isUnconnected && this.#parts.host.isChecked('wrong-database')) throw refuseUnconnected(outcome);
+      // A probe with a typo makes no connection either, so by default the drill ends as not decided.
+      if (isUnconnected && this.#parts.host.isNamed('wrong-database')) throw refuseUnconnected(outcome);
       const judgement = outcome instanceof ScenarioStop ? outcome.toJudgement() : outcome;
       const run = { ...names, ...judgement, tookMs: Math.round(performance.now() - beganMs), output, course };
       this.#parts.addRun(run);

@@ -25,12 +25,16 @@ export function findFailedChecks(host: ProgramHost, run: PassedRun): readonly Fa
       failed.push({ check, exit, sentence: `${finding}. ${fix}, or pass \`--check no-${check}\`.` });
   };
 
-  const [main] = run.summaries;
-  if (!run.hasCalledReplab && (!main || countOpened(main.connections) === 0))
+  const isConnected = run.summaries.some(
+    (summary) => summary !== null && countOpened(summary.connections) > 0,
+  );
+  if (!isConnected && !run.hasCalledReplab)
     add(
       'unused-cluster',
       exitCodes.inconclusive,
-      'Not decided: nothing used the cluster',
+      run.summaries.includes(null)
+        ? 'Not decided: replab cannot tell what used the cluster'
+        : 'Not decided: nothing used the cluster',
       "Map the program's variables with `env`",
     );
   return failed;

@@ -61,7 +61,7 @@ interface Review {
   readonly second?: SecondStore & { readonly summary: ProgramSummary | null };
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
-  /** The program has passed, but nothing used the main store. */
+  /** The program has passed, but nothing used a store. */
   readonly isUnconnected?: true;
   /** Empty if the command has failed. Stale reads are not among them. */
   readonly failedChecks: readonly FailedCheck[];

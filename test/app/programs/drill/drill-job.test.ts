@@ -82,7 +82,13 @@ async function runJob(tasks: string, trials: readonly Trial[], options: object =
   const request = async (method: string) => method === 'reset' && log.push('reset');
   const stores = tasks.includes(':') ? 2 : 1;
   const parts = {
-    host: { isChecked: () => false, progress() {}, announce() {} },
+    host: {
+      isChecked: () => false,
+      isNamed: () => false,
+      explainClosedPorts() {},
+      progress() {},
+      announce() {},
+    },
     options: { 'leave-up': false, only: [], verify: null, ready: null, ...options },
     series: { buildSetting: () => ({ variables: {}, dir }) },
     result: { warnings },

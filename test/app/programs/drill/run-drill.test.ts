@@ -75,6 +75,7 @@ async function drill(
     };
   };
   const host = {
+    explainClosedPorts() {},
     root: dir,
     cluster: 'c',
     stores,
@@ -83,6 +84,7 @@ async function drill(
     takeSignals: () => () => {},
     hideSecrets: String,
     isChecked: (name: string) => setting.checks?.includes(name) === true,
+    isNamed: (name: string) => setting.checks?.includes(name) === true,
     typed: setting.typed && { options: setting.typed, calledAs: () => 'replab' },
     show() {},
     start,
