@@ -145,7 +145,11 @@ async function timeCluster(
 }
 
 async function timeRun(bench: Bench, ...flags: readonly string[]): Promise<number> {
-  return (await timed(() => bench.replab('run', '--nodes', '3', ...flags, '--', 'true'))).ms;
+  return (
+    await timed(() =>
+      bench.replab('run', '--nodes', '3', '--check=no-unused-cluster', ...flags, '--', 'true'),
+    )
+  ).ms;
 }
 
 /** Starts processes that do nothing, all at once, and ends them. The time lasts until the last one runs. */

@@ -344,7 +344,8 @@ test('init prints its guesses and the probe as the manual shows, and each guess 
 
 test('a project without a sign of a database runs on the built-in nodes', async () => {
   await init({ 'package.json': '{"dependencies": {"express": "5"}}', '.env': 'API_URL=https://a.example' });
-  const { exit, stderr } = await own.run(['run', '--nodes', '1', '--', 'sh', '-c', 'test -n "$REDIS_URL"']);
+  const program = 'test -n "$REDIS_URL" && replab put x 1';
+  const { exit, stderr } = await own.run(['run', '--nodes', '1', '--', 'sh', '-c', program]);
   expect(exit, stderr).toBe(0);
 });
 
@@ -440,7 +441,7 @@ test('the errors that follow from a detected value say how to change it', async 
 
 test('`test:` runs in the directory of its file and stops at a failure, and a command after -- wins', async () => {
   enterProject({ 'app/replab.yaml': 'nodes: 1\ntest: |\n  ls\n  (exit 4)\n  true\n' });
-  const words = ['run', '--file', 'app/replab.yaml'];
+  const words = ['run', '--file', 'app/replab.yaml', '--check', 'none'];
   expect(await own.run(words)).toMatchObject({ exit: 4, stdout: 'replab.yaml\n' });
   expect(await own.run([...words, '--', 'ls'])).toMatchObject({ exit: 0, stdout: 'app\n' });
   expect(await own.say([...words, '--'])).toMatchObject({

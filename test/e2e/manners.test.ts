@@ -238,6 +238,7 @@ function contextIn(root: string): Context {
     ...{ typedCluster: null, startsPrograms: true, takeSignals: () => () => {}, logLine: () => {} },
     progress: () => {},
     announce: () => {},
+    warn: () => {},
     show: () => {},
     stdin: () => Promise.resolve(Buffer.alloc(0)),
     invoke: () => Promise.reject(new Error('it runs no other')),
