@@ -40,7 +40,7 @@ describe.runIf(whyNoLandlock() === null && hasClients())("the user's own databas
       enterProject(writeFiles(`redis://127.0.0.1:${mine.port}`, mine.port));
       const { exit, stderr } = await own.run(['run', '--nodes', '1', '--', process.execPath, 'app.cjs']);
       expect(stderr).toMatch(
-        new RegExp(`connect EACCES[^]*had closed[^]*--env ${mine.port}=keep[^]*ended with exit 1`),
+        new RegExp(`connect EACCES[^]*had closed ${mine.port} of [^]*ended with exit 1`),
       );
       expect([exit, mine.connections]).toEqual([1, 0]);
     },
@@ -66,15 +66,31 @@ describe.runIf(whyNoLandlock() === null && hasClients())("the user's own databas
   });
 
   test.for([
-    ['sweep', [], 2],
-    ['drill', ['--serve', serveLine('sh write.sh')], 8],
-  ] as const)('from a %s that then fails, which names the port', async ([command, flags, code]) => {
+    ['sweep', []],
+    ['drill', ['--serve', serveLine('sh write.sh')]],
+  ] as const)('from a %s that then fails, which names the port', async ([command, flags]) => {
     const mine = await startOwnDatabase();
     enterProject({ 'compose.yaml': compose(mine.port), 'write.sh': mine.write });
     const program = command === 'drill' ? sendRequest : mine.write;
     const { exit, stderr } = await own.run([command, '--nodes', '2', ...flags, '--', 'sh', '-c', program]);
-    expect(stderr).toContain(`${mine.port}, from the service cache (in compose.yaml)`);
-    expect([exit, mine.connections]).toEqual([code, 0]);
+    expect(stderr).toContain(`${mine.port} of the service cache (in compose.yaml)`);
+    expect([exit, mine.connections]).toEqual([2, 0]);
+  });
+
+  test('from a program that ignores the error, which replab says at the start', async () => {
+    const mine = await startOwnDatabase();
+    enterProject({ '.env': `MONGO_URL=mongodb://127.0.0.1:${mine.port}` });
+    const { exit, stderr } = await own.run([
+      'run',
+      '--nodes',
+      '1',
+      '--',
+      'sh',
+      '-c',
+      `${mine.write}; ${redisCli} ping`,
+    ]);
+    expect(stderr).toContain('runs without the database of MONGO_URL (in .env)');
+    expect([exit, mine.connections]).toEqual([0, 0]);
   });
 
   test('unless replab.yaml keeps its port', async () => {

@@ -27,7 +27,7 @@ export interface ComposeService {
   readonly isBuilt?: true;
   readonly profiles: readonly string[];
   readonly environment: readonly ProjectVariable[];
-  /** Those of all files, also of one that another overrides. */
+  /** All that any file publishes, even if a later file overrides them. */
   readonly ports: readonly PublishedPort[];
 }
 
@@ -78,6 +78,8 @@ const noService: ComposeService = {
 const maxDepth = 100;
 /** Files that each include the next one twice need no cycle to take forever. A step is one service, profile or variable. */
 const maxSteps = 500_000;
+/** No database has more, and thousands of wide ranges would exhaust the memory. */
+const maxRangePorts = 100;
 /** An `include` also reads from the disk. */
 const stepsPerInclude = 100;
 /** Aliases of aliases grow exponentially. The size counts nodes and characters. */
@@ -105,10 +107,10 @@ export function readServiceTiers(
 
   const home = listDirectoriesUpToRoot(root).find((parent) => listDefaultFiles(parent).length > 0) ?? root;
   read(listDefaultFiles(home), home, started);
-  const composeFile = /^(?:[^/]+\/){0,2}(?:docker-)?compose[^/]*\.ya?ml$/i;
+  const composeFile = /^(?:[^/]+\/){0,2}[^/]*compose[^/]*\.ya?ml$/i;
   for (const path of paths.filter((one) => /\.ya?ml$/i.test(one) && composeFile.test(relative(root, one)))) {
     read(listDefaultFiles(dirname(path)), dirname(path), others);
-    // A file with a default name was just read, or Compose ignores it. That leaves variants such as compose.dev.yaml.
+    // A file with a default name was just read, or Compose ignores it. That leaves variants such as compose.dev.yaml and test-compose.yml.
     if (!/(?:^|\/)(?:docker-)?compose(?:\.override)?\.ya?ml$/.test(path)) read([path], dirname(path), others);
   }
   return [started, others, inactive];
@@ -214,7 +216,7 @@ class ComposeReader {
       ...(image !== undefined && { image: expand(image), source: file }),
       profiles: [...('!profiles' in fields ? [] : below.profiles), ...asList(profiles).map(expand)],
       environment: [...below.environment, ...readEnvironment(environment, file)],
-      ports: [...below.ports, ...asList(ports).flatMap((entry) => readPorts(entry, expand, file))],
+      ports: [...below.ports, ...asList(ports).flatMap((entry) => readPublishedPorts(entry, expand, file))],
     };
     this.#spend(1 + merged.profiles.length + merged.environment.length + merged.ports.length, depth);
     return merged;
@@ -311,7 +313,7 @@ function readEnvironment(environment: unknown, source: string): readonly Project
 }
 
 /** `5433:5432`, `127.0.0.1:7000-7005:7000-7005/tcp`, or a map. Without a published port, Docker chooses one, which no file tells. */
-function readPorts(
+function readPublishedPorts(
   entry: unknown,
   expand: (text: unknown) => string,
   source: string,
@@ -319,7 +321,7 @@ function readPorts(
   const { published = '', target: inContainer = '' } = asFields(entry);
   const text = typeof entry === 'string' ? expand(entry) : `${expand(published)}:${expand(inContainer)}`;
   const [, first, last = first, target] = /(?:^|:)(\d{1,5})(?:-(\d{1,5}))?:(\d+)[^:]*$/.exec(text) ?? [];
-  const length = first === undefined ? 0 : Number(last) - Number(first) + 1;
+  const length = first === undefined ? 0 : Math.min(Number(last) - Number(first) + 1, maxRangePorts);
   return Array.from({ length }, (_, at) => ({ port: Number(first) + at, target: Number(target), source }));
 }
 

@@ -74,9 +74,13 @@ function readSchemeForm(scheme: string, value: string, engine: EngineDescriptor)
 /** The login ends before the first `?`, or there is none. Otherwise that `?` may be a part of the password. */
 const hasPlainLogin = /^(?:jdbc:|[^?@]*@[^?]*\/|[\w+:]+:\/\/[\w.-]*(?::\d+)?\/)/;
 
+/** Cuts off a login whose password may have a `?`. */
+export function dropOddLogin(url: string): string {
+  return hasPlainLogin.test(url) ? url : url.slice(url.lastIndexOf('@') + 1);
+}
+
 export function readParameters(url: string): UrlForm {
-  const afterLogin = hasPlainLogin.test(url) ? url : url.slice(url.lastIndexOf('@') + 1);
-  const query = /\?([^#]*)/.exec(afterLogin)?.[1] ?? '';
+  const query = /\?([^#]*)/.exec(dropOddLogin(url))?.[1] ?? '';
   // In a default such as `${DATABASE_URL:-mysql://db/shop?charset=utf8}`, the brace belongs to the reference.
   return sortParameters(query.replace(/\}{1,9}$/, '').split('&'));
 }

@@ -169,6 +169,8 @@ function chooseFormByName(
 ): (UrlForm & { readonly part: AddressPart }) | null {
   const { prefix, part } = splitName(name);
   if (part === null || !isNamedAfter(prefix, engine)) return null;
+  // POSTGRES_PORT_HOST=15433 is the port on the host machine.
+  if (part === 'host' && /^\d+$/.test(value)) return null;
 
   // Ecto has one scheme for all SQL engines, and etcd and CouchDB speak HTTP.
   const scheme = readScheme(value);

@@ -12,6 +12,7 @@ import { listValues, type Step } from './scripts.ts';
 
 export interface Makefile {
   readonly path: string;
+  readonly text: string;
   /** The `.env` files that it includes, relative to the step; null if a variable names one. */
   readonly envFiles: readonly string[] | null;
   /** Those that it sets itself. `NAME ?= VALUE` yields to the environment, and is not among them. */
@@ -60,7 +61,7 @@ export function readMakefile(
   }
 
   if (included.values().some((file) => file.includes('$')) && /\.env\b/.test(text))
-    return { path, envFiles: null, variables, isConditional: true };
+    return { path, text, envFiles: null, variables, isConditional: true };
   const envFiles = [...included].filter((file) => /\.env\b[^/]*$/.test(file));
-  return { path, envFiles: envFiles.map((file) => locate(directory, file)), variables, isConditional };
+  return { path, text, envFiles: envFiles.map((file) => locate(directory, file)), variables, isConditional };
 }

@@ -85,14 +85,17 @@ export function isNamedAfter(prefix: string, engine: EngineDescriptor): boolean 
 
 const databaseWords = new Set([
   ...sqlWords,
-  ...foreignWords,
+  ...foreignServers.filter((word) => !['consul', 'kafka', 'nats', 'rabbitmq'].includes(word)),
   ...engines.flatMap(({ variables }) => variables.words),
-  ...'ecto pgbouncer pgpool proxysql mysqldump timescaledb'.split(' '),
+  ...'ecto pgbouncer pgpool proxysql timescaledb'.split(' '),
 ]);
+/** With one of these, a name belongs to an application or a tool, as in `node-postgres-api` or ELASTIC_APM_SERVER_URL. */
+const toolWords = new Set(['api', 'apm', 'commander', 'exporter', 'studio', 'ui']);
 
-/** Whether a word of a name, a scheme or an image stands for any database or its pooler, as in `redis_sentinels` or `mongodb+srv`. */
+/** Whether a name, a scheme or an image stands for any database or its pooler, as `redis_sentinels` and `mongodb+srv` do. */
 export function namesDatabase(text: string): boolean {
-  return splitWords(text.toLowerCase()).some((word) => databaseWords.has(word));
+  const words = new Set(splitWords(text.toLowerCase()));
+  return !words.isDisjointFrom(databaseWords) && words.isDisjointFrom(toolWords);
 }
 
 /** True for `test_db`, and false for `vector_db` and `db_ssh`. */

@@ -22,13 +22,13 @@ import {
   type EnvEntry,
 } from './database-variables.ts';
 import { choosesEngine, listDriverChoices } from './driver-variables.ts';
-import type { NamedPort } from './database-ports.ts';
+import { readScheme } from './connection-strings.ts';
+import { isSocket } from './database-ports.ts';
 import type { ProjectVariable } from './env-files.ts';
 import { findFixedAddresses, namesOtherServer, pickAddresses } from './fixed-addresses.ts';
-import { findLoaders } from './loaders.ts';
 import { isKept, listSetNames, type Launch, type ProjectFiles } from './launch.ts';
 import type { Step } from './scripts.ts';
-import { splitName } from './variable-names.ts';
+import { namesDatabase, splitName } from './variable-names.ts';
 
 /** A way in which the program may reach the user's own database. Both texts are whole sentences. */
 export interface Hazard {
@@ -40,27 +40,19 @@ export interface Hazard {
   readonly variables: readonly Pick<ProjectVariable, 'name' | 'source'>[];
 }
 
-export function findHazards(
-  launch: Launch,
-  project: ProjectFiles,
-  ports: readonly NamedPort[],
-): readonly Hazard[] {
-  const { seen, inFiles, steps, read, unreadable } = project;
+export function findHazards(launch: Launch, project: ProjectFiles): readonly Hazard[] {
+  const { seen, inFiles, steps, unreadable } = project;
   const ofStores =
     launch.stores.length === 0
       ? []
       : [
           ...findUnmapped(launch, seen),
           ...findMissingPorts(launch, inFiles),
-          ...findOverridingLoaders(launch, steps, inFiles, read),
+          ...findOverridingLoaders(launch, project),
           ...findOwnAddresses(launch, steps),
           ...findOtherDrivers(launch, seen),
         ];
-  return [
-    ...Array.from(unreadable, toUnreadableHazard),
-    ...ofStores,
-    ...findOtherDatabases(launch, seen, ports),
-  ];
+  return [...Array.from(unreadable, toUnreadableHazard), ...ofStores, ...findOtherDatabases(launch, project)];
 }
 
 /** A password manager may serve `.env` as a pipe, which no user can correct. A refusal would make them switch off the whole check. */
@@ -73,23 +65,29 @@ function toUnreadableHazard([path, detail]: readonly [string, string]): Hazard {
 }
 
 /** REDIS_URL in an SQL project: a database that no store replaces. The program may not use it at all. */
-function findOtherDatabases(
-  launch: Launch,
-  seen: readonly ProjectVariable[],
-  ports: readonly NamedPort[],
-): readonly Hazard[] {
+function findOtherDatabases(launch: Launch, { seen, ports }: ProjectFiles): readonly Hazard[] {
   const ofStores = launch.stores.flatMap((store) => mapVariables(seen, store));
   const handled = new Set([...ofStores.map(({ name }) => name), ...listSetNames(launch)]);
-  const names = new Set(seen.map(({ name }) => name)).difference(handled);
-  // A port without a host usually only configures Compose.
-  const variables = ports.filter(({ name }) => names.has(name) && splitName(name).part !== 'port');
+  const withPort = new Set(ports.map(({ name, source }) => `${name} ${source}`));
+  const leadsToDatabase = (variable: ProjectVariable): boolean => {
+    const { name, value, source } = variable;
+    if (isSocket(variable)) return namesDatabase(name) || namesDatabase(readScheme(value) ?? '');
+    // A port without a host usually only configures Compose.
+    return withPort.has(`${name} ${source}`) && splitName(name).part !== 'port' && !/^\d+$/.test(value);
+  };
+  const variables = seen.filter((variable) => !handled.has(variable.name) && leadsToDatabase(variable));
   if (variables.length === 0) return [];
 
-  const keep = `\`${formatEntry(launch, variables[0]!.name, 'keep')}\``;
-  const ofRedis = launch.canAddRedis ? 'For a Redis of its own, add `--with redis`. ' : '';
-  const detail = `replab does not replace ${describeVariables(variables)}.`;
+  const isRedis = launch.canAddRedis && mapVariables(variables, findEngineOf('redis')).length > 0;
+  const keeps = new Set(variables.map(({ name }) => `--env ${name}=keep`));
+  const advice = `${isRedis ? 'Add `--with redis` for a temporary Redis. ' : ''}If the program may write there, add \`${[...keeps].join(' ')}\`.`;
   return [
-    { detail, advice: `${ofRedis}To allow such a database, use ${keep}.`, isCertain: false, variables },
+    {
+      detail: `replab does not replace ${describeVariables(variables)}.`,
+      advice,
+      isCertain: false,
+      variables,
+    },
   ];
 }
 
@@ -159,15 +157,9 @@ function findMissingPorts({ env, stores }: Launch, inFiles: readonly ProjectVari
 }
 
 /** Under a loader that lets `.env` win, even a variable that replab sets leads to the user's database. */
-function findOverridingLoaders(
-  launch: Launch,
-  steps: readonly Step[],
-  inFiles: readonly ProjectVariable[],
-  read: (path: string) => readonly ProjectVariable[],
-): readonly Hazard[] {
+function findOverridingLoaders(launch: Launch, { loaders, inFiles }: ProjectFiles): readonly Hazard[] {
   const hazards = new Map<string, Hazard>();
-  for (const { title, files, areFilesKnown, advice, certainty } of findLoaders(steps)) {
-    const loaded = files?.flatMap(read) ?? inFiles;
+  for (const { title, loaded, areFilesKnown, advice, certainty } of loaders) {
     const direct = listExposed(launch, loaded);
     // Without an address, the file may still set a port or an SQLite file, and the loader may take another file.
     const partial = pickAddresses(loaded, launch.stores).filter(({ name }) => isReplaced(launch, name));

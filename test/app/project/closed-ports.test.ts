@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
-import { describeClosedPorts } from '../../../src/app/project/closed-ports.ts';
+import { describeClosedPorts, describeGaps } from '../../../src/app/project/closed-ports.ts';
 import { defaultPorts } from '../../../src/app/project/database-ports.ts';
 import { enterProject } from '../../support/project.ts';
 import { inspect } from './launch.ts';
@@ -32,6 +32,15 @@ test.for([
   ['REDIS_SENTINELS=a:26380,b:26381\nETCD_ENDPOINTS=http://a:12379', [12_379, 26_380, 26_381]],
   ['MONGO=mongodb://localhost/shop\nELASTICSEARCH_URL=http://localhost:9200', [9200, 27_017]],
   ['PORT=3000\nAPI_URL=http://localhost:8080\nDB_PASSWORD=12345\nDB_POOL=1024', []],
+  [
+    'DB_PORT_EXTERNAL=5433\nPOSTGRES_PORT_HOST=5434\nREDIS=h:6380\nTIDB_ADDRS=h:4000',
+    [4000, 5433, 5434, 6380],
+  ],
+  ['MONGO_HOST=localhost\nELASTIC_APM_SERVER_URL=http://localhost:8200', [27_017]],
+  ['DATABASE_URL=postgres://me:12345?x@localhost/shop\nDB_PASSWORD=a:12345', []],
+  ['A=Host=db;Port=5433;Database=a;Password=P@ss\nB=sqlserver://db:11433;password=P@ss', [5433, 11_433]],
+  ['REDIS_URL=redis://localhost:${CACHE}\nCACHE=6380\nDB_PORT=5433#dev', [5433, 6380]],
+  ['ConnectionStrings__Redis=localhost:6380,abortConnect=false', [6380]],
   ['COUCHDB_URL=https://db.invalid:443\nDB_SSH_PORT=22', []],
 ] as const)('the variables %j close %j', ([text, ports]) => {
   expect(listOwnPorts({ '.env': text })).toEqual(ports);
@@ -45,12 +54,13 @@ test.for([
   ['java -Dspring.datasource.url=jdbc:postgresql://localhost:5433/shop', [5433]],
   ['app --db-port 5433 --port 3000 -p 3001', [5433]],
   ['npm test', [6380]],
-  ['make test', [5434]],
+  ['make test', [5434, 5436]],
+  ['createdb -p 5433 shop && ./bin/pg-api --port 8080', [5433]],
   ['env-cmd -f settings jest', [5435]],
 ] as const)('the command `%s` closes %j', ([command, ports]) => {
   const files = {
     'package.json': '{"scripts": {"test": "build && REDIS_URL=redis://localhost:6380 jest"}}',
-    Makefile: 'DB_PORT := 5434',
+    Makefile: 'DB_PORT ?= 5434\ntest:\n\tpsql -p 5436',
     settings: 'DB_PORT=5435',
   };
   expect(listOwnPorts(files, command)).toEqual(ports);
@@ -64,16 +74,18 @@ test('Compose closes what it publishes for a database, in any file and profile',
     web: { image: nginx, ports: ["8080:80"] }`;
   const files = {
     'compose.yaml': services,
-    'compose.test.yaml': 'services: { a: { image: mariadb, ports: ["3307:3306"] } }',
+    'test.docker-compose.yml': 'services: { a: { image: mariadb, ports: ["3307:3306"] } }',
     '.env': 'MAIN=15432',
+    '.envrc': 'export PGPORT=5434',
   };
-  expect(listOwnPorts(files)).toEqual([3307, 6380, 7000, 7001, 15_432]);
+  expect(listOwnPorts(files)).toEqual([3307, 5434, 6380, 7000, 7001, 15_432]);
 });
 
 test.for([
   ['STORE=redis://localhost:6380', ['STORE=keep'], [6380]],
   ['STORE=redis://localhost', ['STORE=keep'], [6379]],
   ['LOG_DB_HOST=localhost\nLOG_DB_PORT=5439', ['LOG_DB_HOST=keep'], [5439]],
+  ['STORE=Host=db;Port=5433;Database=shop', ['STORE=keep'], []],
   ['STORE=redis://localhost:6380', ['6380=keep', '9999=keep'], [6380, 9999]],
 ] as const)('with %j, the entries %j open only %j', ([text, entries, ports]) => {
   enterProject({ '.env': text, '.env.example': 'STORE=postgres://localhost:5432' });
@@ -81,16 +93,38 @@ test.for([
   expect(inspect('true').closed.filter((port) => !closed.includes(port))).toEqual(ports);
 });
 
+test('a constant of `env` does not open the port that it hides', () => {
+  enterProject({ '.env': 'REDIS_URL=redis://localhost:6380' });
+  expect(inspect('true', { env: [parseNamedUrl('REDIS_URL==')] }).closed).toContain(6380);
+});
+
+test('a `keep` that opens the port of the replaced database too gets a warning', () => {
+  enterProject({ '.env': 'DATABASE_URL=postgres://localhost/shop\nLOG=postgres://db.invalid/log' });
+  const warn = (...entries: string[]) => {
+    const { launch, project, closed } = inspect('true', { env: entries.map(parseNamedUrl) });
+    return describeGaps(launch, project, closed);
+  };
+  expect(warn('LOG=keep')).toEqual([expect.stringMatching(/port 5432 open.*DATABASE_URL \(in \.env\)/)]);
+  expect(warn('LOG=keep', '5432=keep')).toEqual([]);
+});
+
 test('the explanation says how to map or keep each port, and has no host or password', () => {
   enterProject({
     '.env':
       'DATABASE_URL=postgres://me:hunter2@db.invalid:5433\nREDIS_URL=redis://db.invalid\nGEO_DB_HOST=db.invalid:5439',
   });
-  const { launch, project, named, closed } = inspect('true');
-  expect(describeClosedPorts(launch, project, named, closed).split('\n  ').slice(1)).toEqual([
-    '5433, from DATABASE_URL (in .env): let the program use DATABASE_URL from its environment, or keep it open with `--env 5433=keep`',
-    '6379, from REDIS_URL (in .env): add `--with redis`, or keep it open with `--env 6379=keep`',
-    '5439, from GEO_DB_HOST (in .env): add `--env GEO_DB_HOST=host:port`, or keep it open with `--env 5439=keep`',
-    expect.stringMatching(/^the default ports 2379 3306 5432 5984 6033 6432 .*`--env 5432=keep`$/),
-  ]);
+  const { hazards, project, closed } = inspect(
+    'dotenv jest; app -h prod-db -p 1234; mysql -phunter2 mysql://db.invalid:3307/a',
+  );
+  const text = describeClosedPorts(hazards, project, closed);
+  for (const part of [
+    '5433 of DATABASE_URL (in .env)',
+    '3307 of a URL (in the command)',
+    'A command uses dotenv',
+    '--with redis',
+    '--env GEO_DB_HOST=host:port',
+    '--env PORT=keep',
+  ])
+    expect(text).toContain(part);
+  expect(text).not.toMatch(/hunter2|db\.invalid|prod-db/);
 });

@@ -1,4 +1,4 @@
-import { isHarmless, listClosedPorts, listNamedPorts } from '../../../src/app/project/closed-ports.ts';
+import { listClosedPorts, listHarmful } from '../../../src/app/project/closed-ports.ts';
 import { readProjectFiles, type Launch } from '../../../src/app/project/launch.ts';
 import { findHazards } from '../../../src/app/project/wrong-database.ts';
 import { findEngineOf } from '../../../src/engines/engine-names.ts';
@@ -18,12 +18,10 @@ export function inspect(command: string, more: Partial<Launch> = {}) {
     ...more,
   };
   const project = readProjectFiles(launch);
-  const named = listNamedPorts(project);
-  const closed = listClosedPorts(launch, project, named);
-  const hazards = findHazards(launch, project, named);
-  const refusesWith = (ports: readonly number[]) =>
-    hazards.some((one) => one.isCertain || !isHarmless(one, launch, named, ports));
+  const closed = listClosedPorts(launch, project);
+  const hazards = findHazards(launch, project);
+  const refusesWith = (ports: readonly number[]) => listHarmful(hazards, launch, project, ports).length > 0;
   // `closed`: only a machine that cannot close ports refuses the start.
   const verdict = refusesWith(closed) ? 'refused' : refusesWith([]) ? 'closed' : 'safe';
-  return { launch, project, named, closed, hazards, verdict };
+  return { launch, project, closed, hazards, verdict };
 }

@@ -197,6 +197,15 @@ test.for([
   // A rule names no host, so one `keep` opens the port for both.
   ['REDIS_URL=redis://db.invalid\nQUEUE=redis://localhost', ['QUEUE=keep'], 'refused'],
   [`DATABASE_URL=${url}\nVECTOR_DB_HOST=/var/run/postgresql`, [], 'refused'],
+  ['REDIS_URL=unix:///run/redis', [], 'refused'],
+  ['QUEUE=redis+socket:///run/redis', [], 'refused'],
+  ['REDIS_HOST=/run/redis', [], 'refused'],
+  [`DATABASE_URL=${url}\nGEOIP_DB_URL=/var/lib/geo.mmdb`, [], 'closed'],
+  [
+    'POSTGRES_PORT_HOST=15433\nFIREBASE_DATABASE_URL=https://a.invalid\nSSH_AUTH_SOCK=/run/a.sock',
+    [],
+    'safe',
+  ],
   ['DB=acme-mysql.internal', [], 'safe'],
   ['VECTOR_DB_TYPE=elasticsearch', [], 'safe'],
 ] as const)('the variables %j, with the entries %j, are %s', ([text, entries, verdict]) => {

@@ -99,7 +99,7 @@ export function addParameters(url: string, parameters: readonly string[] = []): 
 
 export function parseNamedUrl(given: string): NamedUrl {
   const [, name, which = 'leader'] = /^([A-Za-z_]\w*|[1-9]\d{0,4}(?==keep$))(?:=(.*))?$/is.exec(given) ?? [];
-  if (name === undefined)
+  if (name === undefined || Number(name) > 65_535)
     throw new UsageError(
       'the name of a variable, such as DB_URL or READ_URL=replicas, or a port as in 6379=keep',
     );

@@ -12,12 +12,13 @@ import { findEngineOf } from '../../../engines/engine-names.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { closePorts } from '../../programs/processes/restricted-spawn.ts';
+import { prepareRestriction } from '../../programs/processes/restricted-spawn.ts';
 import {
   describeClosedPorts,
-  isHarmless,
+  describeGaps,
+  describeUnreplaced,
   listClosedPorts,
-  listNamedPorts,
+  listHarmful,
 } from '../../project/closed-ports.ts';
 import { readProjectFiles, type Launch } from '../../project/launch.ts';
 import { findHazards } from '../../project/wrong-database.ts';
@@ -48,24 +49,23 @@ export function guardDatabase(
 ): DatabaseGuard {
   const launch = describeLaunch(context, cluster, options, argv);
   const project = readProjectFiles(launch);
-  const named = listNamedPorts(project);
   const whyOpen = whyNoLandlock();
   const isClosing = whyOpen === null && isChecked(options, 'wrong-database');
-  let closed = isClosing ? listClosedPorts(launch, project, named) : [];
+  let closed = isClosing ? listClosedPorts(launch, project) : [];
 
-  for (const hazard of findHazards(launch, project, named)) {
-    const { detail, advice, isCertain } = hazard;
-    if (!isCertain && isHarmless(hazard, launch, named, closed)) continue;
+  const hazards = findHazards(launch, project);
+  for (const { detail, advice, isCertain } of listHarmful(hazards, launch, project, closed)) {
     const doubt = isCertain || whyOpen === null ? '' : ` It may be harmless, but ${whyOpen}.`;
     const error = new ReplabError('wrong-database', { detail: detail + doubt, advice });
     if (isChecked(options, 'wrong-database')) throw error;
     context.warn(`${describeError(error).what} ${detail}`);
   }
-  for (const sentence of isClosing ? [...project.unreadable.values(), ...project.unreadableCompose] : [])
-    context.warn(`${sentence} A database at an unusual port may stay open to your program.`);
+  if (isClosing) for (const sentence of describeGaps(launch, project, closed)) context.warn(sentence);
+  const unreplaced = describeUnreplaced(launch, hazards, closed, project);
+  if (unreplaced !== null) context.announce(unreplaced);
 
   // The rules take a tenth of a second, which passes while the cluster starts. A failure shows when they are needed.
-  if (closed.length > 0) closePorts(closed).catch(() => {});
+  if (closed.length > 0) prepareRestriction(closed).catch(() => {});
   let isExplained = false;
   return {
     async closePorts(clusters, ownPorts = []) {
@@ -75,11 +75,10 @@ export function guardDatabase(
       );
       const open = new Set([...ownPorts, ...snapshots.flatMap(listClusterPorts)]);
       closed = closed.filter((port) => !open.has(port));
-      return await closePorts(closed);
+      return await prepareRestriction(closed);
     },
     explainClosedPorts() {
-      if (closed.length > 0 && !isExplained)
-        context.warn(describeClosedPorts(launch, project, named, closed));
+      if (closed.length > 0 && !isExplained) context.warn(describeClosedPorts(hazards, project, closed));
       isExplained = true;
     },
   };

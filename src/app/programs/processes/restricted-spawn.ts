@@ -27,7 +27,7 @@ export const closedPortsVariable = 'REPLAB_CLOSED_PORTS';
 const threads = new Map<string, { readonly worker: Worker; readonly ready: Promise<unknown> }>();
 
 /** Returns the variables with which `startUserProgram` closes these ports. Call `whyNoLandlock` first. */
-export async function closePorts(ports: readonly number[]): Promise<Variables> {
+export async function prepareRestriction(ports: readonly number[]): Promise<Variables> {
   const list = ports.toSorted((a, b) => a - b).join();
   const { ready } = threads.getOrInsertComputed(list, () => {
     const url = new URL(
@@ -48,7 +48,7 @@ export async function closePorts(ports: readonly number[]): Promise<Variables> {
   return { [closedPortsVariable]: list };
 }
 
-/** As `spawn`. `list` is the value that `closePorts` has returned. Of pipes, `stdio` may only have one as file descriptor 3. */
+/** As `spawn`. `list` is the value of `closedPortsVariable`. Of pipes, `stdio` may only have one as file descriptor 3. */
 export function spawnRestricted(
   list: string,
   file: string,
