@@ -135,7 +135,7 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
     } catch (error) {
       const { doubts, runs } = this.#result;
       this.#host.signal.throwIfAborted();
-      if (runs.length === 0 && !hasErrorCode(error, 'usage')) this.#host.explainClosedPorts();
+      if (hasErrorCode(error, 'before-each-failed')) this.#host.explainClosedPorts();
       if (this.signal.aborted) doubts.add(`A signal interrupted the ${this.#name}.`);
       else if (hasErrorCode(error, 'supervisor-gone', 'stopping'))
         doubts.add(`The cluster went down during the ${this.#name}.`);

@@ -67,7 +67,7 @@ export async function attach(
     isDone: (seen) => seen.greeted !== null,
   });
   if (greeted === null) throw unresponsiveError(name, record, deadlineMs);
-  noteProgramCall(dir, name);
+  noteProgramCall(root, name);
   return { ...greeted, record, dir };
 }
 

@@ -20,7 +20,6 @@ test('a series keeps the signals until its clusters have ended, so that a second
   const cluster = { name: 'one', end: () => Promise.resolve().then(() => steps.push('the cluster ends')) };
   const series = buildSeries({
     start: () => Promise.resolve(cluster),
-    explainClosedPorts() {},
     takeSignals(handle: (name: string) => void) {
       handle('SIGINT');
       return () => steps.push('the signals go back');

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { takeProgramCall } from '../../../cluster/state/program-calls.ts';
+import { watchProgramCalls } from '../../../cluster/state/program-calls.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
 import { adviseOnConnecting } from '../../programs/stores.ts';
@@ -31,6 +31,7 @@ export async function runSetupCommand(
     ...(await options.guard!.closePorts(second === undefined ? [cluster.name] : [cluster.name, second])),
   };
   const before = await countConnections(context, cluster, second);
+  const hasCalledReplab = watchProgramCalls(cluster.dir);
   context.progress('');
   const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
   const code = await awaitUserProgram(program, context.signal);
@@ -39,7 +40,7 @@ export async function runSetupCommand(
 
   // A setup may take its cluster down, and its own failure then says more.
   const after = await countConnections(context, cluster, second).catch(() => null);
-  const isUnused = !takeProgramCall(cluster.dir) && after === before;
+  const isUnused = !hasCalledReplab() && after === before;
   if (code === 0 && !(isUnused && isChecked(options, 'unused-cluster'))) return;
 
   options.guard!.explainClosedPorts();

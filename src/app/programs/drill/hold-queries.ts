@@ -42,7 +42,7 @@ export interface HolderParts extends ScenarioStores {
   readonly prober: Prober;
   /** `database` is the store of `--with`, without which a probe may pass. */
   readonly isSecondStore: boolean;
-  /** With `--check wrong-database`: the server has to connect to the main store in the scenarios of the second too. */
+  /** Only if the user has named the check `wrong-database`: the server has to connect to the main store in the scenarios of the second too. */
   readonly needsMainStore?: boolean;
   /** It is ready. */
   readonly server: UserServer;

@@ -28,13 +28,18 @@ export function findFailedChecks(host: ProgramHost, run: PassedRun): readonly Fa
   const isConnected = run.summaries.some(
     (summary) => summary !== null && countOpened(summary.connections) > 0,
   );
-  if (!isConnected && !run.hasCalledReplab)
+  if (run.summaries.includes(null))
     add(
       'unused-cluster',
       exitCodes.inconclusive,
-      run.summaries.includes(null)
-        ? 'Not decided: replab cannot tell what used the cluster'
-        : 'Not decided: nothing used the cluster',
+      'Not decided: the cluster gave no summary',
+      'Leave it up until the command ends',
+    );
+  else if (!isConnected && !run.hasCalledReplab)
+    add(
+      'unused-cluster',
+      exitCodes.inconclusive,
+      'Not decided: nothing used the cluster',
       "Map the program's variables with `env`",
     );
   return failed;

@@ -10,6 +10,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
+import { fold } from '../../../lib/fold.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
 import type { PageRun } from '../../page/page-data.ts';
@@ -31,7 +32,7 @@ import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '
 import { describeAcceptedFile, describeReads } from './read-report-text.ts';
 import { judgeReadReport } from './read-verdict.ts';
 import { findFailedChecks, type FailedCheck } from './run-checks.ts';
-import { takeProgramCall } from '../../../cluster/state/program-calls.ts';
+import { watchProgramCalls } from '../../../cluster/state/program-calls.ts';
 import { startCheck, type CheckOptions } from './start-check.ts';
 
 type RunValues = HostedOptions & CheckOptions & AcceptOptions & { readonly 'leave-up': boolean };
@@ -61,20 +62,21 @@ interface Review {
   readonly second?: SecondStore & { readonly summary: ProgramSummary | null };
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
-  /** The program has passed, but nothing used a store. */
-  readonly isUnconnected?: true;
   /** Empty if the command has failed. Stale reads are not among them. */
   readonly failedChecks: readonly FailedCheck[];
   /** The last of `pages`, which are the files of `--report` that were written. */
   readonly report: string | null;
   readonly pages: readonly string[];
-  /** Sentences about the parts that are missing. */
+  /** Sentences about the parts that are missing, and those of `failedChecks`. */
   readonly problems: readonly string[];
   /** The error of `--report` or `--accept`. */
   readonly unwritten: ReplabError | null;
 }
 
 type Findings = Pick<Review, 'summary' | 'second' | 'staleReads'>;
+
+/** Success, and a command that the shell cannot execute or find. */
+const exitsWithoutDenial = [0, 126, 127];
 
 export async function runOnNewCluster(host: ProgramHost, options: RunValues): Promise<ProgramResult> {
   const { cluster, command } = host;
@@ -84,7 +86,7 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
     const watched = await runUntilEnd(host, started, options);
     const { ended } = watched;
     host.logLine(cluster);
-    if (ended.exit !== 0 || ended.server?.crash) host.explainClosedPorts();
+    if (!exitsWithoutDenial.includes(ended.exit) || ended.server?.crash) host.explainClosedPorts();
     const heading = {
       title: `${basename(command[0]!)} on ${started.title}`,
       verdict: judgeEnd(ended),
@@ -96,6 +98,10 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
       options,
       heading,
     );
+    const isUnconnected =
+      review.summary !== null && failedChecks.some(({ check }) => check === 'unused-cluster');
+    if (isUnconnected) host.explainClosedPorts();
+
     const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
     const isUndecided = isSpoiled(review);
     const exits = [verdict?.exit, ...failedChecks.map((one) => one.exit)];
@@ -114,6 +120,7 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
       ...ended,
       commandExit: ended.exit,
       ...review,
+      ...(isUnconnected && { isUnconnected }),
       leftUp,
       ...(started.init && { init: started.init }),
     };
@@ -177,7 +184,8 @@ async function runUntilEnd(
       main.dir,
     ] as const;
   }, host.signal);
-  const watch = (ended: Ended): WatchedRun => ({ ended, before, hasCalledReplab: takeProgramCall(dir) });
+  const endWatch = watchProgramCalls(dir);
+  const watch = (ended: Ended): WatchedRun => ({ ended, before, hasCalledReplab: endWatch() });
   if (options.serve === null) return watch(await runInTerminal(host, variables, options));
   const server = new UserServer(options, { variables, dir, signal: host.signal });
   try {
@@ -256,8 +264,6 @@ async function reviewRun(
   const ofStores = [found.summary, ...(found.second ? [found.second.summary] : [])];
   const failedChecks = exit === 0 ? findFailedChecks(host, { summaries: ofStores, hasCalledReplab }) : [];
   problems.push(...failedChecks.map(({ sentence }) => sentence));
-  const isUnconnected = failedChecks.some(({ check }) => check === 'unused-cluster');
-  if (isUnconnected) host.explainClosedPorts();
 
   const pages: string[] = [];
   for (const file of files) {
@@ -268,7 +274,9 @@ async function reviewRun(
         ...(found.staleReads !== undefined && {
           verdict: addReadVerdict(heading.verdict!, found.staleReads),
         }),
-        ...((isSpoiled(found) || isUnconnected) && { verdict: { text: 'not decided', tone: 'warn' } }),
+        ...((isSpoiled(found) || failedChecks.length > 0) && {
+          verdict: { text: 'not decided', tone: 'warn' },
+        }),
         ...(lines.length > 0 && { summary: lines.join('\n') }),
       });
       pages.push(resolve(file));
@@ -276,14 +284,7 @@ async function reviewRun(
       unwritten = addProblem(`replab did not write ${file}.`, error);
     }
   }
-  return {
-    ...found,
-    ...(isUnconnected && { isUnconnected }),
-    failedChecks,
-    report: pages.at(-1) ?? null,
-    pages,
-    unwritten,
-  };
+  return { ...found, failedChecks, report: pages.at(-1) ?? null, pages, unwritten };
 }
 
 async function summarizeStores(
@@ -374,7 +375,7 @@ function describeEnd(
     ...describeFindings(run, style),
     ...(hasSpoiledTrap(run) ? [style.caution(`The run is not decided, because ${readerFailure}.`)] : []),
     ...describeServer(run, style),
-    ...run.problems.map((line) => style.caution(line)),
+    ...run.problems.flatMap((problem) => fold(problem, 80)).map((line) => style.caution(line)),
     ...run.pages.map((page) => `The page of the run is ${page}.`),
     ...(run.leftUp ? [style.caution(`${describeLeftUp(started)}.`)] : []),
   ].join('\n');

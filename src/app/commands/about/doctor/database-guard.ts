@@ -10,8 +10,8 @@ export const databaseGuardCheck: Check = {
     return [
       {
         level: 'note',
-        what: `Their ports stay open to a program under test, because ${reason}. replab refuses to start one that may use them.`,
-        fix: 'It cannot see an address in source code, so stop your own databases before the first run.',
+        what: `Their ports stay open, because ${reason}.`,
+        fix: 'replab refuses what it can see, but no address in source code. Stop them before a first run.',
       },
     ];
   },

@@ -60,7 +60,7 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'env',
     comment:
-      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, host:port, user, password, database, a scheme such as postgresql:// (the URL with that scheme), or keep (your own value). A URL takes parameters, as in leader?schema=shop. For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Any other value is a constant.',
+      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here. The values are keywords: leader (the whole URL), replicas, host, port, host:port, user, password, database, a scheme such as postgresql:// (the URL with that scheme), or keep (your own value). A URL takes parameters, as in leader?schema=shop. For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Any other value is a constant.',
     sample: '{ DB_URL: leader, DB_HOST: host, DB_PORT: port }',
   },
   {
