@@ -87,7 +87,7 @@ export function describeClosedPorts(
   return [
     `If a connection was denied (EACCES): replab had closed ${joinWithAnd(items)}.`,
     ...hazards.map(({ detail, advice }) => `${detail} ${advice}`),
-    "Let the program use replab's variables. `--env PORT=keep` lets it write to your own database instead.",
+    "Let the program use replab's variables. `--env NUMBER=keep` opens a port, and so lets it write to your own database.",
   ].join(' ');
 }
 

@@ -123,7 +123,7 @@ test('the explanation says how to map or keep each port, and has no host or pass
     'A command uses dotenv',
     '--with redis',
     '--env GEO_DB_HOST=host:port',
-    '--env PORT=keep',
+    '--env NUMBER=keep',
   ])
     expect(text).toContain(part);
   expect(text).not.toMatch(/hunter2|db\.invalid|prod-db/);
