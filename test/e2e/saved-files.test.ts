@@ -41,7 +41,10 @@ describe.for(Object.entries(accepted))('in %s', ([, encode]) => {
 
   test('a replab.yaml gives its command', async () => {
     const cwd = join(save('replab.yaml', encode(options)), '..');
-    expect(await shell().run(['run'], { cwd })).toMatchObject({ exit: 0, stdout: 'café\n' });
+    expect(await shell().run(['run', '--check', 'no-unused-cluster'], { cwd })).toMatchObject({
+      exit: 0,
+      stdout: 'café\n',
+    });
   });
 });
 
@@ -68,7 +71,9 @@ describe.for(Object.entries(refused))('in %s', ([, encode]) => {
 
   test('a replab.yaml is refused', async () => {
     const cwd = join(save('replab.yaml', encode(options)), '..');
-    expect(await shell().run(['run'], { cwd })).toMatchObject(refusalOf('replab.yaml'));
+    expect(await shell().run(['run', '--check', 'no-unused-cluster'], { cwd })).toMatchObject(
+      refusalOf('replab.yaml'),
+    );
   });
 });
 

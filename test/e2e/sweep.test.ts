@@ -117,7 +117,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
       ...small,
       '--strict',
       '--setup',
-      'printf seeded',
+      'replab url >/dev/null; printf seeded',
       'sh',
       '-c',
       `${cli} incr x`,
