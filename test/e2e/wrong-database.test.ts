@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
 import { enterProject } from '../support/project.ts';
@@ -120,6 +121,13 @@ test('nothing follows a setup that did not use the cluster, and such tests do no
     stderr: expect.stringContaining('nothing used the cluster'),
   });
   expect(await own.run(['run', '--', 'replab', 'status'])).toMatchObject({ exit: 0 });
+});
+
+test('a program that takes its cluster down is not decided, and leaves no directory', async () => {
+  enterProject({});
+  const { exit, stderr } = await own.run(['run', '--nodes', '1', '-c', 'gone', '--', 'replab', 'down']);
+  expect([exit, stderr]).toEqual([2, expect.stringContaining('gave no summary')]);
+  expect(existsSync(join(own.env['XDG_STATE_HOME']!, 'replab', 'gone'))).toBe(false);
 });
 
 describe.runIf(hasClients())('a server with the address of its database in its source', () => {

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { tryOr } from '../../lib/try-or.ts';
 import { clusterDir } from './state-dir.ts';
 
-const fileName = 'called-by-program';
+/** It is beside the logs, so that it goes with the cluster. */
+const fileName = 'logs/called-by-program';
 
 /** Call this before the program starts. The returned function ends the watch, and says whether there was a call. */
 export function watchProgramCalls(dir: string): () => boolean {
