@@ -60,9 +60,13 @@ export function describeGaps(
   const setNames = listSetNames(launch);
   const isOpenedByName = (port: number): boolean =>
     !closed.includes(port) && port !== launch.fixedPort && !isKept(launch, String(port));
-  const exposed = project.ports.filter(
-    ({ name, port }) => setNames.has(name) && !isKept(launch, name) && isOpenedByName(port),
+  const remote = new Set(
+    project.ports.flatMap(({ name, port, isLocal }) => (isKept(launch, name) && !isLocal ? port : [])),
   );
+  const exposed = [
+    ...project.ports.filter(({ name }) => setNames.has(name)),
+    ...project.hintedPorts.filter(({ port }) => remote.has(port)),
+  ].filter(({ name, port }) => !isKept(launch, name) && isOpenedByName(port));
   for (const [port, places] of Map.groupBy(exposed, (one) => one.port))
     gaps.push(
       `A variable with \`keep\` leaves port ${port} open for all hosts, so your program could also reach the database of ${describeVariables(places)}. \`--env ${port}=keep\` accepts that.`,

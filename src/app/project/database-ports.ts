@@ -140,8 +140,16 @@ export function listStepVariables(step: Step): readonly ProjectVariable[] {
   const lines = makefile?.text.split('\n') ?? [];
   return [
     ...readWords(step.words, describeSource(step)),
-    // `DB_PORT ?= 5433` becomes `DB_PORT=5433`.
-    ...lines.flatMap((line) => readWords(line.replace(/ ?[?:]?= ?/, '=').split(/[\s"']+/), makefile!.path)),
+    // The recipe `@psql` becomes `psql`, and `DB_PORT ?= 5433` becomes `DB_PORT=5433`.
+    ...lines.flatMap((line) =>
+      readWords(
+        line
+          .replace(/^\t[@+-]+/, '')
+          .replace(/ ?[?:]?= ?/, '=')
+          .split(/[\s"']+/),
+        makefile!.path,
+      ),
+    ),
   ];
 }
 

@@ -60,7 +60,7 @@ test.for([
 ] as const)('the command `%s` closes %j', ([command, ports]) => {
   const files = {
     'package.json': '{"scripts": {"test": "build && REDIS_URL=redis://localhost:6380 jest"}}',
-    Makefile: 'DB_PORT ?= 5434\ntest:\n\tpsql -p 5436',
+    Makefile: 'DB_PORT ?= 5434\ntest:\n\t@psql -p 5436',
     settings: 'DB_PORT=5435',
   };
   expect(listOwnPorts(files, command)).toEqual(ports);
@@ -98,13 +98,16 @@ test('a constant of `env` does not open the port that it hides', () => {
   expect(inspect('true', { env: [parseNamedUrl('REDIS_URL==')] }).closed).toContain(6380);
 });
 
-test('a `keep` that opens the port of the replaced database too gets a warning', () => {
-  enterProject({ '.env': 'DATABASE_URL=postgres://localhost/shop\nLOG=postgres://db.invalid/log' });
+test.for([
+  ['DATABASE_URL (in .env)', { '.env': 'DATABASE_URL=postgres://localhost/shop' }],
+  ['the service db', { 'compose.yaml': 'services: { db: { ports: ["5432:5432"] } }' }],
+] as const)('a `keep` that opens the port of %s too gets a warning', ([place, files]) => {
+  enterProject({ ...files, '.env.local': 'LOG=postgres://db.invalid/log' });
   const warn = (...entries: string[]) => {
     const { launch, project, closed } = inspect('true', { env: entries.map(parseNamedUrl) });
     return describeGaps(launch, project, closed);
   };
-  expect(warn('LOG=keep')).toEqual([expect.stringMatching(/port 5432 open.*DATABASE_URL \(in \.env\)/)]);
+  expect(warn('LOG=keep')).toEqual([expect.stringContaining(place)]);
   expect(warn('LOG=keep', '5432=keep')).toEqual([]);
 });
 
