@@ -93,6 +93,16 @@ describe.runIf(whyNoLandlock() === null && hasClients())("the user's own databas
     expect([exit, mine.connections]).toEqual([0, 0]);
   });
 
+  test('if a kept database on another host has the same port, because nothing starts', async () => {
+    const mine = await startOwnDatabase();
+    enterProject({
+      '.env': `REDIS_URL=redis://127.0.0.1:${mine.port}\nQUEUE=redis://db.invalid:${mine.port}`,
+    });
+    const { exit, stderr } = await own.run(['run', '--env', 'QUEUE=keep', '--', 'sh', '-c', mine.write]);
+    expect(stderr).toContain(`--env ${mine.port}=keep`);
+    expect([exit, mine.connections]).toEqual([8, 0]);
+  });
+
   test('unless replab.yaml keeps its port', async () => {
     const mine = await startOwnDatabase();
     enterProject({

@@ -97,7 +97,7 @@ test('the library warns of a setup that fails without a connection', async () =>
 });
 
 test.runIf(hasClients())('the advised line, `keep` and constants reach the program', async () => {
-  enterProject({ 'replab.yaml': 'nodes: 1\n', '.env': 'REDIS_ADDR=db.invalid:1' });
+  enterProject({ 'replab.yaml': 'nodes: 1\n', '.env': 'REDIS_ADDR=db.invalid:6380' });
   const { stderr } = await own.run(['run', '--', 'true']);
   appendFileSync('replab.yaml', /`(env: \{.*?\})`/.exec(stderr)![1]!);
   const flags = ['QUEUE=keep', 'MODE=Fast, please', 'CACHE==redis'].flatMap((entry) => ['--env', entry]);

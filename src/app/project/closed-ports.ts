@@ -46,32 +46,37 @@ export function listHarmful(
   return hazards.filter((hazard) => hazard.isCertain || !isHarmless(hazard));
 }
 
-/** Warnings about databases that the closed ports may not protect. */
-export function describeGaps(
+/**
+ * A rule names no host. So with the development database at localhost:5432, `ANALYTICS_URL: keep` for warehouse:5432 opens both.
+ * Such a port needs the user's consent by its number.
+ */
+export function findSharedPorts(
   launch: Launch,
-  project: ProjectFiles,
+  { ports, hintedPorts }: ProjectFiles,
   closed: readonly number[],
-): readonly string[] {
-  const gaps = [...project.unreadable.values(), ...project.unreadableCompose].map(
-    (sentence) => `${sentence} A database at an unusual port may stay open to your program.`,
-  );
-
-  // A rule names no host, so keeping a remote database at 5432 opens the local one too.
+): readonly Hazard[] {
   const setNames = listSetNames(launch);
+  const replaced = ports.filter(({ name }) => setNames.has(name));
+
+  // A container at the port of a kept local address is the database that the user means.
+  const keptRemote = ports.filter(({ name, isLocal }) => isKept(launch, name) && !isLocal);
+  const hinted = hintedPorts.filter(({ port }) => keptRemote.some((kept) => kept.port === port));
+
   const isOpenedByName = (port: number): boolean =>
     !closed.includes(port) && port !== launch.fixedPort && !isKept(launch, String(port));
-  const remote = new Set(
-    project.ports.flatMap(({ name, port, isLocal }) => (isKept(launch, name) && !isLocal ? port : [])),
+  const exposed = [...replaced, ...hinted].filter(
+    ({ name, port }) => !isKept(launch, name) && isOpenedByName(port),
   );
-  const exposed = [
-    ...project.ports.filter(({ name }) => setNames.has(name)),
-    ...project.hintedPorts.filter(({ port }) => remote.has(port)),
-  ].filter(({ name, port }) => !isKept(launch, name) && isOpenedByName(port));
-  for (const [port, places] of Map.groupBy(exposed, (one) => one.port))
-    gaps.push(
-      `A variable with \`keep\` leaves port ${port} open for all hosts, so your program could also reach the database of ${describeVariables(places)}. \`--env ${port}=keep\` accepts that.`,
-    );
-  return gaps;
+
+  return Array.from(
+    Map.groupBy(exposed, ({ port }) => port),
+    ([port, variables]) => ({
+      detail: `A variable with \`keep\` opens port ${port} for all hosts, and so also the database of ${describeVariables(variables)}.`,
+      advice: `Move one of the two databases to another port. If the program may reach both, add \`--env ${port}=keep\`.`,
+      isCertain: true,
+      variables,
+    }),
+  );
 }
 
 /** The kernel tells only the program of a refused connection, so replab cannot say whether there was one. */

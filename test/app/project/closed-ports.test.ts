@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
-import { describeClosedPorts, describeGaps } from '../../../src/app/project/closed-ports.ts';
+import { describeClosedPorts, findSharedPorts } from '../../../src/app/project/closed-ports.ts';
 import { defaultPorts } from '../../../src/app/project/database-ports.ts';
 import { enterProject } from '../../support/project.ts';
 import { inspect } from './launch.ts';
@@ -101,15 +101,23 @@ test('a constant of `env` does not open the port that it hides', () => {
 test.for([
   ['DATABASE_URL (in .env)', { '.env': 'DATABASE_URL=postgres://localhost/shop' }],
   ['the service db', { 'compose.yaml': 'services: { db: { ports: ["5432:5432"] } }' }],
-] as const)('a `keep` that opens the port of %s too gets a warning', ([place, files]) => {
-  enterProject({ ...files, '.env.local': 'LOG=postgres://db.invalid/log' });
-  const warn = (...entries: string[]) => {
-    const { launch, project, closed } = inspect('true', { env: entries.map(parseNamedUrl) });
-    return describeGaps(launch, project, closed);
-  };
-  expect(warn('LOG=keep')).toEqual([expect.stringContaining(place)]);
-  expect(warn('LOG=keep', '5432=keep')).toEqual([]);
-});
+] as const)(
+  'a `keep` that opens the port of %s too is a hazard until that port is kept',
+  ([place, files]) => {
+    enterProject({ ...files, '.env.local': 'LOG=postgres://db.invalid/log' });
+    const find = (...entries: string[]) => {
+      const { launch, project, closed } = inspect('true', { env: entries.map(parseNamedUrl) });
+      return findSharedPorts(launch, project, closed);
+    };
+    expect(find('LOG=keep')).toMatchObject([
+      {
+        isCertain: true,
+        detail: expect.stringContaining(`port 5432 for all hosts, and so also the database of ${place}`),
+      },
+    ]);
+    expect(find('LOG=keep', '5432=keep')).toEqual([]);
+  },
+);
 
 test('the explanation says how to map or keep each port, and has no host or password', () => {
   enterProject({

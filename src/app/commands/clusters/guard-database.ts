@@ -15,8 +15,8 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { prepareRestriction } from '../../programs/processes/restricted-spawn.ts';
 import {
   describeClosedPorts,
-  describeGaps,
   describeUnreplaced,
+  findSharedPorts,
   listClosedPorts,
   listHarmful,
 } from '../../project/closed-ports.ts';
@@ -53,14 +53,18 @@ export function guardDatabase(
   const isClosing = whyOpen === null && isChecked(options, 'wrong-database');
   let closed = isClosing ? listClosedPorts(launch, project) : [];
 
-  const hazards = findHazards(launch, project);
+  const hazards = [
+    ...findHazards(launch, project),
+    ...(isClosing ? findSharedPorts(launch, project, closed) : []),
+  ];
   for (const { detail, advice, isCertain } of listHarmful(hazards, launch, project, closed)) {
     const doubt = isCertain || whyOpen === null ? '' : ` It may be harmless, but ${whyOpen}.`;
     const error = new ReplabError('wrong-database', { detail: detail + doubt, advice });
     if (isChecked(options, 'wrong-database')) throw error;
     context.warn(`${describeError(error).what} ${detail}`);
   }
-  if (isClosing) for (const sentence of describeGaps(launch, project, closed)) context.warn(sentence);
+  for (const sentence of isClosing ? [...project.unreadable.values(), ...project.unreadableCompose] : [])
+    context.warn(`${sentence} A database at an unusual port may stay open to your program.`);
   const unreplaced = describeUnreplaced(launch, hazards, closed, project);
   if (unreplaced !== null) context.announce(unreplaced);
 
