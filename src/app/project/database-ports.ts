@@ -138,19 +138,15 @@ export function isSocket({ name, value }: ProjectVariable): boolean {
 export function listStepVariables(step: Step): readonly ProjectVariable[] {
   const makefile = readMakefile(step, process.env);
   const lines = makefile?.text.split('\n') ?? [];
-  return [
-    ...readWords(step.words, describeSource(step)),
-    // The recipe `@psql` becomes `psql`, and `DB_PORT ?= 5433` becomes `DB_PORT=5433`.
-    ...lines.flatMap((line) =>
-      readWords(
-        line
-          .replace(/^\t[@+-]+/, '')
-          .replace(/ ?[?:]?= ?/, '=')
-          .split(/[\s"']+/),
-        makefile!.path,
-      ),
-    ),
-  ];
+  const ofMakefile = lines.flatMap((line) => readWords(splitMakefileLine(line), makefile!.path));
+  return [...readWords(step.words, describeSource(step)), ...ofMakefile];
+}
+
+/** The words as a shell would have them: the recipe `@psql` becomes `psql`, and `DB_PORT ?= 5433` becomes `DB_PORT=5433`. */
+function splitMakefileLine(line: string): readonly string[] {
+  const withoutPrefix = line.replace(/^\t[@+-]+/, '');
+  const withAssignment = withoutPrefix.replace(/ ?[?:]?= ?/, '=');
+  return withAssignment.split(/[\s"']+/);
 }
 
 /** `A=1` has the name A, and the 5433 of `psql -p 5433` the name `psql --port`. A name is printed, so no value may become one. */
