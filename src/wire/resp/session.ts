@@ -46,6 +46,8 @@ export class RespSession {
   #last: AwaitedReply | undefined;
   #blocking = 0;
   #database = '0';
+  /** The database of a SELECT that the server has queued in a transaction. */
+  #queuedDatabase: string | null = null;
   #subscriptions = new RespSubscriptions();
   #isMonitor = false;
 
@@ -107,6 +109,7 @@ export class RespSession {
   /** The commit of one write, or of the writes of a transaction. */
   describe(writes: readonly WriteCommand[]): Commit {
     const texts = writes.map((write) => describeWrite(write, this.#scripts));
+    const database = this.#queuedDatabase ?? this.#database;
     return {
       ...texts[0]!,
       statements: [...new Set(texts.map(({ statement }) => statement))],
@@ -115,7 +118,7 @@ export class RespSession {
         writes: writes.map((write, at) => traceCommand(write, texts[at]!.pattern)),
         spelledWrites: spellCommands(writes),
       }),
-      ...(this.#database !== '0' && { database: this.#database }),
+      ...(database !== '0' && { database }),
       ...(writes.every(({ isOpaque }) => isOpaque) && { isOpaque: true }),
       ...(writes[0]!.isBlocking && { isBlocking: true }),
     };
@@ -144,9 +147,18 @@ export class RespSession {
       this.#blocking >= 0 && this.#blocking <= this.#awaited.size,
       'each blocked command awaits a reply',
     );
+    if (this.#queuedDatabase !== null) this.#settleQueuedSelect(this.#queuedDatabase, reply);
     if (reply.isError) this.#takeRefusal(next, reply.head);
-    else this.#takeSuccess(next);
+    else this.#takeSuccess(next, reply.head);
     return true;
+  }
+
+  /** A queued SELECT takes effect only if EXEC replies with a list. DISCARD, WATCH and a refused EXEC drop it. */
+  #settleQueuedSelect(database: string, { head, isError }: ReplyScanner): void {
+    const isTransactionOpen = isError ? !head.startsWith('-EXECABORT') : head.startsWith('+QUEUED');
+    if (isTransactionOpen) return;
+    if (/^\*\d/.test(head)) this.#database = database;
+    this.#queuedDatabase = null;
   }
 
   #takeRefusal(awaited: AwaitedReply, head: string): void {
@@ -162,8 +174,9 @@ export class RespSession {
     }
   }
 
-  #takeSuccess(awaited: AwaitedReply): void {
+  #takeSuccess(awaited: AwaitedReply, head: string): void {
     if (awaited.type === 'multi') awaited.transaction.state = 'open';
+    else if (awaited.type === 'select' && head.startsWith('+QUEUED')) this.#queuedDatabase = awaited.database;
     else if (awaited.type === 'select') this.#database = awaited.database;
     else if (awaited.type === 'monitor') this.#isMonitor = true;
     else if (awaited.type === 'reset') {

@@ -76,6 +76,27 @@ test('a transaction has its database and its writes, and no password', () => {
   ]);
 });
 
+test.for([
+  ['DISCARD', '+OK', '1'],
+  ['EXEC', '*-1', '1'],
+  ['EXEC', '-EXECABORT', '1'],
+  ['EXEC', '*1\r\n+OK', '2'],
+])('a SELECT in a transaction counts only if that runs: %s, %j', ([end, reply, database]) => {
+  const seen = new Transcript();
+  for (const [request, answer] of [
+    ['SELECT 1', '+OK'],
+    ['MULTI', '+OK'],
+    ['SELECT 2', '+QUEUED'],
+    ['MULTI', '-ERR MULTI calls can not be nested'],
+    [end, reply],
+    ['INCR n', ':1'],
+  ]) {
+    seen.client(commands(request!));
+    seen.server(`${answer}\r\n`);
+  }
+  expect(seen.commits).toMatchObject([{ statement: 'INCR n', database }]);
+});
+
 test('each statement is short and printable, and matches its pattern', async () => {
   const bytes = fc
     .uint8Array({ maxLength: 300, size: 'max' })
