@@ -132,6 +132,7 @@ export class PgConversation implements Conversation {
     }
     if (packet.kind === 'incomplete') return this.#startup.add(rest);
     if (packet.kind === 'other') {
+      if (packet.isCancelRequest) this.#host.trace?.({ type: 'cancel-request' });
       this.#host.toServer(rest);
       this.#isAside = true;
       return this.#host.stepAside(packet.reason);

@@ -12,7 +12,7 @@ export type PgStartup =
   | { readonly kind: 'encryption'; readonly size: number }
   | { readonly kind: 'session'; readonly size: number; readonly parameters: ReadonlyMap<string, string> }
   /** `reason` is a clause for users. It is null for a cancel request, replication, and replab's own connections. */
-  | { readonly kind: 'other'; readonly reason: string | null };
+  | { readonly kind: 'other'; readonly reason: string | null; readonly isCancelRequest?: true };
 
 export const notPgProtocol = 'a client does not follow the protocol of PostgreSQL';
 
@@ -30,7 +30,7 @@ export function readPgStartup(bytes: Uint8Array): PgStartup {
   if (bytes.length < size) return { kind: 'incomplete' };
   const code = readPgInt(bytes, 4);
   if (code === codes.tls || code === codes.gss) return { kind: 'encryption', size };
-  if (code === codes.cancel) return { kind: 'other', reason: null };
+  if (code === codes.cancel) return { kind: 'other', reason: null, isCancelRequest: true };
   if (code >> 16 !== 3) return { kind: 'other', reason: notPgProtocol };
   const text = decodePgText(bytes.subarray(8, size));
   const words = text.split('\0');
