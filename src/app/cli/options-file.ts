@@ -136,7 +136,8 @@ function checkEntry(run: Command, readers: readonly Command[], path: string, ent
       throw refuse(
         'With `accept` in this file, no finding would ever fail. Give --accept on the command line.',
       );
-    return { ...entry, name, takers: having, words: state === 'on' ? [`--${name}`] : [] };
+    const offWords = Object.hasOwn(run.options, `no-${name}`) ? [`--no-${name}`] : [];
+    return { ...entry, name, takers: having, words: state === 'on' ? [`--${name}`] : offWords };
   }
   const words = [`--${name}=${anchorValue(run, name, entry.value, dirname(path))}`];
   // The commands share most options, and a list can have thousands of values.

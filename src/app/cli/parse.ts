@@ -151,11 +151,10 @@ function globalsOf(command: Command, parser: Parser): ParsedCommand['globals'] {
 }
 
 function givenOf(parser: Parser, name: string): readonly string[] {
-  const value =
-    parser.opts<Record<string, string | string[] | true | undefined>>()[
-      new Flag(`--${name}`).attributeName()
-    ];
-  if (value === true) return [''];
+  const flag = new Flag(`--${name}`);
+  const value = parser.opts<Record<string, string | string[] | boolean | undefined>>()[flag.attributeName()];
+  // `--strict` and `--no-strict` share one value, so only the last of them counts as given.
+  if (typeof value === 'boolean') return value === flag.negate ? [] : [''];
   const texts = [value ?? []].flat();
   if (texts.includes(''))
     throw emptyValueError(parser.name(), `--${name}`, ' To go without it, leave the option out.');
