@@ -22,8 +22,7 @@ async function init(files: Record<string, string>) {
     'init',
   );
   const text = readFileSync('replab.yaml', 'utf8');
-  const { check, engine, ...rest } = (parse(text) ?? {}) as Record<string, unknown>;
-  expect(check).toEqual(engine === undefined ? undefined : ['wrong-database', 'split-values']);
+  const { engine, ...rest } = (parse(text) ?? {}) as Record<string, unknown>;
   // These two warnings depend on the machine, and on an engine that most tests leave out.
   const others = warnings.filter((line) => !/is not installed|cannot tell the database\.$/.test(line));
   const values: Record<string, unknown> = { ...(engine != null && { engine }), ...rest };
@@ -390,7 +389,7 @@ test('`next:` names the keys to fill in, and replab takes a file whose `env` has
   });
   expect((await own.run(['init'])).stderr).toContain('# fill in engine, env, serve and probe in replab.yaml');
   const typed = parseWords(drillCommand, ['--engine', 'postgres']);
-  expect((await applyOptionsFile(drillCommand, typed, 'replab.yaml')).sentence).toMatch(/: check\.$/);
+  expect((await applyOptionsFile(drillCommand, typed, 'replab.yaml')).sentence).toBe('');
 });
 
 test('each commented line is valid when uncommented', async () => {
@@ -398,10 +397,8 @@ test('each commented line is valid when uncommented', async () => {
   writeFileSync('replab.yaml', text.replaceAll(/^# (?=[a-z]+: | )/gm, ''));
   const describeWith = async (...flags: string[]) =>
     (await applyOptionsFile(drillCommand, parseWords(drillCommand, flags), 'replab.yaml')).sentence;
-  expect(await describeWith('--upstream=none')).toContain(
-    ': engine, with, check, init, setup, env, serve, probe.',
-  );
-  expect(await describeWith()).toContain(': upstream, check, env, serve, probe.');
+  expect(await describeWith('--upstream=none')).toContain(': engine, with, init, setup, env, serve, probe.');
+  expect(await describeWith()).toContain(': upstream, env, serve, probe.');
 });
 
 test.for(['replab.yaml', 'replab.yml', 'orders'])(

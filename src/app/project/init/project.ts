@@ -9,7 +9,6 @@ export type ProjectKey =
   | 'engine'
   | 'upstream'
   | 'with'
-  | 'check'
   | 'init'
   | 'setup'
   | 'env'

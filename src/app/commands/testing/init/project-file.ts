@@ -119,7 +119,7 @@ function describeRest(
   const sentences: string[] = [];
   if (!usesDatabase)
     sentences.push(
-      'The project shows no sign of a database, so replab uses its built-in nodes. If it has one, uncomment engine and check.',
+      'The project shows no sign of a database, so replab uses its built-in nodes. If it has one, uncomment engine.',
     );
   else if (!known.has('engine') && !needsUpstream)
     sentences.push('replab refuses the file until you fill in engine.');

@@ -40,13 +40,6 @@ const template: readonly TemplateEntry[] = [
     sample: 'redis',
   },
   {
-    key: 'check',
-    comment:
-      'wrong-database refuses a program that may use your own database. split-values fails a sweep if a retry splits a token or id in two. timeouts makes a sweep also test the retries after a timeout.',
-    sample: '[wrong-database, split-values]',
-    fallback: 'check:\n  - wrong-database\n  - split-values\n  # - timeouts\n',
-  },
-  {
     key: 'init',
     comment:
       'The schema: an SQL file or a migration directory. Leave this out if the server runs its migrations at startup.',
