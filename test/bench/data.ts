@@ -5,6 +5,7 @@ import { findEngine } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
 import { gnuTime, measureProcess, type Figure, type ProcessCost } from './measure.ts';
 import { present } from './peers.ts';
+import { lossTrapsOnly } from './sweep.ts';
 
 const rows = 1_000_000;
 const allChangedRows = 300_000;
@@ -83,7 +84,7 @@ async function measurePostgres(bench: Bench): Promise<readonly Figure[]> {
   const sweep = (size: number): Promise<ProcessCost> =>
     measureReplab(
       bench,
-      ['sweep', '--json', ...seed(bench, size), '--nodes', '1', '--', 'sh', '-c', program],
+      ['sweep', '--json', ...lossTrapsOnly, ...seed(bench, size), '--nodes', '1', '--', 'sh', '-c', program],
       `orders has ${size + 2} rows`,
     );
   const [large, small] = [await sweep(rows), await sweep(fewRows)];

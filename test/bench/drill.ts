@@ -4,6 +4,7 @@ import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, runProcess, seriesOf, type Figure } from './measure.ts';
 import { withRelease } from './release.ts';
+import { lossTrapsOnly } from './sweep.ts';
 
 const orders = join(import.meta.dirname, '../e2e/fixtures/orders');
 const server = [process.execPath, join(orders, 'server.js')].map(quoteLiterally).join(' ');
@@ -46,6 +47,7 @@ export async function keptServerGain(bench: Bench, runs: number): Promise<readon
   // The retry orders twice, and that finding must not fail the bench.
   const flags = [
     'sweep',
+    ...lossTrapsOnly,
     '--serve',
     `sleep 5; ${server}`,
     '--accept',

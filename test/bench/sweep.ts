@@ -13,6 +13,9 @@ const seedCommands = numbers.map((n) => `HSET order:${n} item "item ${n}"\n`).jo
 /** It repeats a write that does no harm twice, so the sweep reads and compares the data after every run. */
 const program = 'for key in a b c; do replab put $key 1 --as-app || replab put $key 1 --as-app; done';
 
+/** The search for a timeout takes a fixed time, which would hide the costs that these figures show. */
+export const lossTrapsOnly = ['--check', 'no-timeouts'];
+
 interface SweepTimes {
   readonly tookMs: number;
   /** All runs of the program. */
@@ -44,7 +47,7 @@ export async function sweepCost(bench: Bench, runs: number): Promise<readonly Fi
 }
 
 async function timeSweep(bench: Bench, flags: readonly string[]): Promise<Record<'added' | 'own', number>> {
-  const answer = await bench.replab('sweep', '--json', ...flags, '--', 'sh', '-c', program);
+  const answer = await bench.replab('sweep', '--json', ...lossTrapsOnly, ...flags, '--', 'sh', '-c', program);
   const { tookMs, programRuns } = JSON.parse(answer) as SweepTimes;
   // The first run needs no reset, and must not lower the figure.
   const added = (tookMs - programRuns.tookMs) / (programRuns.count - 1);
@@ -61,7 +64,18 @@ export async function sweepJobs(bench: Bench, runs: number): Promise<readonly Fi
     'sleep 2; for key in a b c d e f g h i j k l; do until redis-cli -e -u "${REDIS_URL:?}" set $key 1; do :; done; done';
   const time = async (jobs: string): Promise<number> => {
     const beganMs = performance.now();
-    await bench.replab('sweep', '--engine', 'redis', '--jobs', jobs, '--', 'sh', '-c', waiting);
+    await bench.replab(
+      'sweep',
+      '--engine',
+      'redis',
+      '--jobs',
+      jobs,
+      ...lossTrapsOnly,
+      '--',
+      'sh',
+      '-c',
+      waiting,
+    );
     return performance.now() - beganMs;
   };
   const rounds = await repeat(runs, async () => ({ one: await time('1'), four: await time('4') }));

@@ -33,7 +33,7 @@ export async function sweepProgram(
   const pair = await loadPair(name);
   const program = [process.execPath, join(import.meta.dirname, 'fixtures/program.ts'), name, variant];
   const engine = dirname(name);
-  const flags = ['--strict', '--json', '--nodes', '1', '--engine', engine];
+  const flags = ['--json', '--nodes', '1', '--engine', engine];
   if (pair.with) flags.push('--with', pair.with);
   if (pair.cache) flags.push('--cache', pair.cache);
   if (pair.match) flags.push('--match', pair.match);

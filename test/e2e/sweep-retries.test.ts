@@ -34,19 +34,19 @@ function sweep(script: string, ...flags: string[]) {
 }
 
 describe.runIf(hasPostgres)('on postgres', () => {
-  test('a split value is reported, but passes a strict sweep', { tags: 'commit' }, async () => {
-    const { exit, stdout } = await sweep('sign || sign', '--strict');
+  test('a split value is not decided, unless its check is off', { tags: 'commit' }, async () => {
+    const { exit, stdout } = await sweep('sign || sign');
     expect(stdout).toMatch(/^other data .*a random value has split: mails.body has 'Open /s);
-    expect(stdout).toMatch(/\n1 split value: [^\n]*\n$/);
-    expect(exit).toBe(0);
+    expect(exit).toBe(2);
+    expect((await sweep('sign || sign', '--check', 'no-split-values')).exit).toBe(0);
   });
 
   test.for([
     ['at the end', ''],
     ['before a fixture', "q 'truncate tokens, mails'"],
     ['in a run that has failed for it', `[ "$(q 'select 1 from tokens, mails where body ~ token')" ]`],
-  ])('--check split-values exits with 2 for a split value %s', async ([, rest]) => {
-    expect(await sweep(`sign || sign; ${rest}`, '--check', 'split-values')).toMatchObject({
+  ])('a split value %s exits with 2, also with --no-strict', async ([, rest]) => {
+    expect(await sweep(`sign || sign; ${rest}`, '--no-strict')).toMatchObject({
       exit: 2,
       document: { runs: [{ verdict: 'differs', places: ['mails.body', 'tokens.token'] }] },
     });
@@ -74,7 +74,7 @@ describe.runIf(hasPostgres)('on postgres', () => {
         accepted,
         `version: 1\nsweep:\n  - { statement: "${statement}", trap: lose-reply, result: ${result}, places: [${places}], reason: known }\n`,
       );
-      expect(await sweep(script, '--strict', '--accepted', accepted)).toMatchObject({
+      expect(await sweep(script, '--accepted', accepted)).toMatchObject({
         exit: 0,
         document: { acceptance: { gone: [] } },
       });

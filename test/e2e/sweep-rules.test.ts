@@ -10,7 +10,14 @@ import { shell } from './replab.ts';
 const own = shell();
 
 async function sweep(...words: string[]) {
-  const { exit, stdout, stderr, document } = await own.say(['sweep', '--nodes', '1', ...words]);
+  const { exit, stdout, stderr, document } = await own.say([
+    'sweep',
+    '--nodes',
+    '1',
+    '--check',
+    'no-timeouts',
+    ...words,
+  ]);
   const { runs } = document as unknown as {
     runs: { commit: number; trap: string; verdict: string; halfway?: boolean }[];
   };
@@ -108,7 +115,7 @@ describe.skipIf(!(await isEngineInstalled('redis')) || !installed(['redis-cli'],
 
     test.for([
       ['FLUSHDB', 'retry rpush a x; r flushdb', '1:lose-reply twice', 1],
-      ['an optional cache', 'r set a 1; r set c 1 ex 300 || true; r del c', '2:lose-request erased', 0],
+      ['an optional cache', 'r set a 1; r set c 1 ex 300 || true; r del c', '2:lose-request erased', 2],
       [
         'a lease that keeps its time',
         '[ "$(r hget job state)" != done ] || exit 0; [ -z "$(r hget job at)" ]; r hset job at $(date +%s); r hset job state done',
@@ -161,19 +168,19 @@ describe.skipIf(!(await isEngineInstalled('redis')) || !installed(['redis-cli'],
       expect(stdout).toContain('when the whole pipeline runs and no reply comes');
     });
 
-    test('a lease is a warning, and not decided only with --strict', async () => {
+    test('a lease is not decided, and a warning with --no-strict', async () => {
       const lease =
         'retry set beat 1; [ -z "$(r get done)" ] || exit 0; [ -n "$(r set lock 1 nx ex 300)" ]; r set done 1; r del lock';
       const flags = ['--only', '1:lose-request', '--only', '3:lose-request'];
       const results = ['1:lose-request passed', '3:lose-request blocked'];
-      expect(await sweepScript(lease, ...flags)).toMatchObject({ exit: 0, results });
-      expect(await sweepScript(lease, '--strict', ...flags)).toMatchObject({ exit: 2, results });
+      expect(await sweepScript(lease, '--no-strict', ...flags)).toMatchObject({ exit: 0, results });
+      expect(await sweepScript(lease, ...flags)).toMatchObject({ exit: 2, results });
     });
 
-    test('--strict waits until a run that stopped halfway is accepted, and then fails only on new results', async () => {
+    test('a sweep waits until a run that stopped halfway is accepted, and then fails only on new results', async () => {
       const dir = tempDir();
       const [file, script] = [join(dir, 'replab.yaml'), join(dir, 'app.sh')];
-      writeFileSync(file, 'engine: redis\nstrict: true\nonly: lose-request\njunit: junit.xml\n');
+      writeFileSync(file, 'engine: redis\nonly: lose-request\njunit: junit.xml\n');
       const run = (credit: string, ...flags: string[]) => {
         writeFileSync(script, `${start}; echo "$REDIS_URL"; retry decr a; ${credit}`);
         return sweep('--file', file, ...flags, '--', 'sh', script, 'amqp://me:Hunter2x@queue.invalid/');

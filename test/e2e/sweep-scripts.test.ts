@@ -305,7 +305,8 @@ test.for<
   skip(!isInstalled);
   const init = join(tempDir(), 'schema.sql');
   writeFileSync(init, schema);
-  const flags = ['--nodes', '1', '--engine', engine, '--only', trap];
+  // With --no-strict, the exit code also shows which results are mere doubts.
+  const flags = ['--no-strict', '--nodes', '1', '--engine', engine, '--only', trap];
   if (engine === 'postgres') flags.push('--init', init);
   const program = `set -e; q() { ${client} "$@"; }; ${helpers}; ${script}`;
   const { exit, stdout, stderr, document } = await own.say(['sweep', ...flags, '--', 'sh', '-c', program]);

@@ -15,7 +15,8 @@ async function sweep(startup: string, handler: string, ...flags: string[]) {
   const server = ['--serve', `${startup} ${serveLine(handler)}`];
   const said = await own.say([
     'sweep',
-    '--strict',
+    '--check',
+    'no-timeouts',
     '--nodes',
     '1',
     ...server,

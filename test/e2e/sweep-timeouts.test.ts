@@ -1,5 +1,5 @@
 // @module-tag full
-/** `--check timeouts`, with real drivers whose timeouts differ in what they do to the connection. */
+/** The slow traps of a sweep, with real drivers whose timeouts differ in what they do to the connection. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -19,7 +19,7 @@ function sweep(engine: string, client: string, kind: string, ...flags: string[])
   const init = join(tempDir(), 'schema.sql');
   writeFileSync(init, 'create table charges (id varchar(40) unique, amount int);');
   const cluster = ['--nodes', '1', ...(engine === 'replab' ? [] : ['--engine', engine, '--init', init])];
-  return own.say(['sweep', '--strict', ...cluster, ...flags, '--', process.execPath, fixture, client, kind]);
+  return own.say(['sweep', ...cluster, ...flags, '--', process.execPath, fixture, client, kind]);
 }
 
 const verdicts = (...all: string[]) => ({ runs: all.map((verdict) => ({ verdict })), doubts: [] });
@@ -29,12 +29,26 @@ describe.runIf(hasPostgres)('on postgres', () => {
     'a read before the retry survives a slow reply, but not a slow request',
     { tags: 'commit' },
     async () => {
-      const { exit, document, stdout } = await sweep('postgres', 'pg-pool', 'looking', '--check', 'timeouts');
+      const { exit, document, stdout } = await sweep('postgres', 'pg-pool', 'looking');
       expect(document).toMatchObject(verdicts('failed', 'failed', 'twice', 'passed'));
       expectSample('docs/sweeps.md', 'slow-request', stdout);
       expect(exit).toBe(1);
     },
   );
+
+  test('a timeout that only sends a cancel request is named', async () => {
+    const { document, stdout } = await sweep(
+      'postgres',
+      'pg-client',
+      'cancelling',
+      '--only',
+      'slow-request',
+      '--hold',
+      '2s',
+    );
+    expect(document).toMatchObject({ runs: [], timeouts: { notTried: [{ reason: 'cancel-request' }] } });
+    expect(stdout).toMatch(/sent a cancel request .* give it a socket timeout/s);
+  });
 
   test.for([
     ['pg-pool', 'keyed', 'passed'],
@@ -56,15 +70,7 @@ test.runIf(hasMariadb).for([
 });
 
 test('a program without a timeout is not tried, and costs one run', { tags: 'commit' }, async () => {
-  const { exit, document, stdout } = await sweep(
-    'replab',
-    'ioredis',
-    'patient',
-    '--check',
-    'timeouts',
-    '--hold',
-    '200ms',
-  );
+  const { exit, document, stdout } = await sweep('replab', 'ioredis', 'patient', '--hold', '200ms');
   expect(document).toMatchObject({
     ...verdicts('failed', 'failed'),
     programRuns: { count: 2 + 4 + 1 },
@@ -95,15 +101,23 @@ test('a sweep of only slow traps is not decided if the program never times out',
 test('jobs, --verify and the page have slow traps, and their accepted results outlast a sweep without them', async () => {
   enterTempDir();
   const verify = ['--verify', '[ "$(replab get charges)" = 1 ]'];
-  const flags = ['--check', 'timeouts', '--jobs', '2', '--report', 'sweep.html', '--accept', ...verify];
+  const flags = ['--jobs', '2', '--report', 'sweep.html', '--accept', ...verify];
   expect(await sweep('replab', 'ioredis', 'blind', ...flags)).toMatchObject({
     exit: 0,
     document: verdicts('failed', 'failed', 'rejected', 'rejected'),
   });
   expect(readFileSync('sweep.html', 'utf8')).toMatch(/>slow-request<.*>slow-reply</s);
 
-  const { stdout } = await sweep('replab', 'ioredis', 'blind', '--accept', ...verify);
-  expect(stdout).toMatch(/^not tried +retries after a timeout; --check timeouts tries them$/m);
+  const { stdout } = await sweep(
+    'replab',
+    'ioredis',
+    'blind',
+    '--check',
+    'no-timeouts',
+    '--accept',
+    ...verify,
+  );
+  expect(stdout).toMatch(/^not tried +retries after a timeout, because --check or --only leaves/m);
   expect(readFileSync('replab.accepted.yaml', 'utf8')).toMatch(
     /slow-request.*slow-reply|slow-reply.*slow-request/s,
   );

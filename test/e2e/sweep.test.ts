@@ -21,7 +21,7 @@ interface Swept {
 }
 
 const own = shell();
-const small = ['sweep', '--nodes', '1'];
+const small = ['sweep', '--nodes', '1', '--check', 'no-timeouts'];
 const fixture = (name: string) => join(import.meta.dirname, 'fixtures', name);
 const sweep = async (...words: string[]) =>
   (await own.say([...small, ...words])).document as unknown as Swept;
@@ -81,7 +81,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     )!;
     expect(overview.match(/(?<=<code>)\d|(?<=badge )\w+/g)!.join(' ')).toBe('3 bad 1 warn 2 good');
     expect(overview).toContain('written twice');
-    expect(readFileSync(junit, 'utf8')).toMatch(/tests="4" failures="1" errors="0".*gave &lt;up&gt;/s);
+    expect(readFileSync(junit, 'utf8')).toMatch(/tests="4" failures="1" errors="2".*gave &lt;up&gt;/s);
 
     const again = await own.say(wordsOf(swept.runs[2]!.again).toSpliced(0, 2, 'sweep', '--leave-up'));
     expect(verdictsOf(again.document as unknown as Swept)).toEqual(['3:lose-reply twice']);
@@ -107,15 +107,14 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     ['none reported success', 'r incr x && r incr y'],
     ['may have missed commits', String.raw`r set x 1 || r set x 1; printf '*x\r\n' | r --pipe; true`],
     ['never reached the commit', 'echo >>"$0"; [ $(wc -l <"$0") -gt 2 ] || r incr x'],
-  ])('is not decided: %s', async (doubt, text) => {
-    const swept = await sweep(...script(text), join(tempDir(), 'runs'));
+  ])('is not decided, even with --no-strict: %s', async (doubt, text) => {
+    const swept = await sweep('--no-strict', ...script(text), join(tempDir(), 'runs'));
     expect(swept).toMatchObject({ exit: 2, doubts: [expect.stringContaining(doubt)] });
   });
 
   test('a program that reports each error passes, and its result begins on a line of its own', async () => {
     const { exit, stdout } = await own.run([
       ...small,
-      '--strict',
       '--setup',
       'replab url >/dev/null; printf seeded',
       'sh',

@@ -79,7 +79,7 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
 
   async function sweep(script: string, flags: string, cwd = tempDir()) {
     const setup = `${clients} q 'create table orders (id serial, k text primary key)'`;
-    const words = [...pair, ...`--json --strict --nodes 1 ${flags}`.split(' '), '--setup', setup];
+    const words = [...pair, ...`--json --check no-timeouts --nodes 1 ${flags}`.split(' '), '--setup', setup];
     const { stdout, exit } = await shell().run(['sweep', ...words, '--', 'sh', '-ec', clients + script], {
       cwd,
     });

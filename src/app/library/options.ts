@@ -37,6 +37,8 @@ export interface ProgramOptions extends ClusterOptions, ServeFields {
 
 /** The options of `replab sweep`. */
 export interface SweepSettings extends ClusterOptions, ServeFields {
+  /** The default is true: an uncertain result, or a run that has stopped halfway, gives exit code 2. */
+  readonly strict?: boolean;
   /** The server stays between the runs. */
   readonly keepServer?: boolean;
   /** A shell command that cleans up before each run. */

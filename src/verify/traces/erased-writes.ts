@@ -48,7 +48,7 @@ export interface ErasedWrite {
   readonly details: readonly string[];
   /** The tables, keys or fields that differ. */
   readonly places?: readonly string[] | undefined;
-  /** A correct program can cause this too, so it counts only with `--strict`. */
+  /** A correct program can cause this too, so `--no-strict` makes it a warning. */
   readonly needsStrict?: boolean;
   readonly hasRepeatedStep?: true;
 }

@@ -44,6 +44,24 @@ export function hasResent(site: TrapSite): boolean {
   );
 }
 
+/** The run has sent a write that is no part of the clean runs, such as a fallback after a timeout. */
+export function hasExtraWrite(site: TrapSite): boolean {
+  // A pattern with a random name is new in each run, so the clean runs have such writes too.
+  const usual = collectPatterns(site.clean[0].run).intersection(collectPatterns(site.clean[1].run));
+  return exceedsCleanRuns(
+    site,
+    ({ run }) => listSent(run).filter((sent) => mayChangeData(sent) && !usual.has(sent.pattern)).length,
+  );
+}
+
+/** The program has asked the server to cancel more queries than in the clean runs. */
+export function hasCancelled(site: TrapSite): boolean {
+  return exceedsCleanRuns(
+    site,
+    ({ run }) => run.steps.filter(({ type }) => type === 'cancel-request').length,
+  );
+}
+
 /** After the trap, the program has read the commit's data more often than in the clean runs. */
 export function hasExtraRead(site: TrapSite): boolean {
   return exceedsCleanRuns(

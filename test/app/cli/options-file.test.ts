@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { applyOptionsFile } from '../../../src/app/cli/options-file.ts';
 import { parseWords } from '../../../src/app/cli/parse.ts';
 import { drillCommand } from '../../../src/app/commands/testing/drill.ts';
+import { sweepCommand } from '../../../src/app/commands/testing/sweep.ts';
 import { upCommand } from '../../../src/app/commands/clusters/up.ts';
 import { root } from '../../support/root.ts';
 import { enterTempDir } from '../../support/until.ts';
@@ -34,6 +35,20 @@ test.for<[string, string[], string[]]>([
   ['sync: none\nnodes: 5', ['--preset=consensus'], ['--nodes=5']],
 ])('%j with %j adds %j', async ([text, flags, added]) => {
   expect(await wordsOf(text, flags)).toEqual([...added, ...flags]);
+});
+
+test.for([
+  ['', [], false],
+  ['', ['--strict', '--no-strict'], true],
+  ['', ['--no-strict', '--strict'], false],
+  ['strict: false', [], true],
+  ['strict: false', ['--strict'], false],
+  ['strict: true', ['--no-strict'], true],
+] as const)('the last word on strictness counts: %j with %j', async ([text, flags, isLenient]) => {
+  enterTempDir();
+  writeFileSync('replab.yaml', text);
+  const { parsed } = await applyOptionsFile(sweepCommand, parseWords(sweepCommand, flags), 'replab.yaml');
+  expect(parsed.input.options['no-strict']).toBe(isLenient);
 });
 
 test('a drill ignores `leave-up` and `test` in the file', async () => {

@@ -28,10 +28,14 @@ function locate(later: readonly string[]) {
     type: 'sent',
     statement,
   }));
-  return { run: { steps }, at: 1, commit: { pattern: write.pattern, tables: ['charges'], writes: [write] } };
+  return {
+    run: { steps, commits: [] },
+    at: 1,
+    commit: { pattern: write.pattern, tables: ['charges'], writes: [write] },
+  };
 }
 
-async function tryProgram(behave: (delay: TrapDelay) => Behaviour, survey = new TimeoutSurvey()) {
+async function tryProgram(behave: (delay: TrapDelay) => Behaviour, survey = new TimeoutSurvey(6000, false)) {
   const delays: TrapDelay[] = [];
   const result = await trySlowTrap(target, 6000, survey, {
     spring(delay) {
@@ -75,7 +79,7 @@ test('a safe retry replaces an honest failure, but not a run that has stopped ha
 test('a program that fails at its timeout gets one shorter run, and a warning', async () => {
   const failing = ({ maxMs }: TrapDelay): Behaviour =>
     maxMs > 1000 ? { endedBy: 'cancel', exit: 1, msAfterTrap: 1000 } : { endedBy: 'time', sends: [select] };
-  const survey = new TimeoutSurvey();
+  const survey = new TimeoutSurvey(6000, false);
   expect(await tryProgram(failing, survey)).toMatchObject({ verdict: 'failed', delays: [6000, 600] });
   expect(survey.listWarnings()).toEqual([expect.stringContaining('1.0s into the delay of commit 1')]);
 });
@@ -91,8 +95,15 @@ test('a concurrent request that has ended the delay is ignored in a second run',
 
 test('extra reads show a timeout only at a statement that has timed out before', async () => {
   const reading = (): Behaviour => ({ endedBy: 'time', sends: [select] });
-  const survey = new TimeoutSurvey();
+  const survey = new TimeoutSurvey(6000, false);
   expect((await tryProgram(reading, survey)).verdict).toBe('not tried');
   survey.noteTimeout(target);
   expect((await tryProgram(reading, survey)).verdict).toBe('passed');
+});
+
+test('another write in place of a retry shows a timeout too', async () => {
+  const survey = new TimeoutSurvey(6000, false);
+  const fallingBack = (): Behaviour => ({ endedBy: 'time', sends: ['insert into backlog values (1)'] });
+  expect((await tryProgram(fallingBack, survey)).verdict).toBe('passed');
+  expect(survey.hasTimeoutAt(target)).toBe(true);
 });

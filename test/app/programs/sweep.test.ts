@@ -8,10 +8,9 @@ import { listUsualFixes } from '../../../src/app/programs/sweep/advice.ts';
 import { describeFailures } from '../../../src/app/programs/sweep/failures-text.ts';
 import { excerptOutput } from '../../../src/app/programs/output.ts';
 import { labelRun, weighRun, type TrappedRun } from '../../../src/app/programs/sweep/result.ts';
-import { gradeSplit, listOpenSplits } from '../../../src/app/programs/sweep/split-check.ts';
+import { gradeSplit } from '../../../src/app/programs/sweep/split-check.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { describeLocations } from '../../../src/app/programs/sweep/sweep-text.ts';
-import { describeUntriedTimeouts, TimeoutSurvey } from '../../../src/app/programs/sweep/timeouts.ts';
 import { traceSql } from '../../statements/trace.ts';
 import { tempDir } from '../../support/until.ts';
 
@@ -154,17 +153,14 @@ test.for([
 
 // Each result is the label and the weight in a strict sweep, and then the weight in one that is not strict.
 test.for([
-  [{ verdict: 'passed' }, false, 'other data: warning, warning'],
-  [{ verdict: 'passed' }, true, 'other data: open, open'],
-  [{ verdict: 'failed' }, false, 'other data: warning, warning'],
-  [{ verdict: 'failed', halfway: true }, false, 'stopped halfway: open, skipped'],
-  [{ verdict: 'failed', halfway: true }, true, 'other data: open, open'],
-  [{ verdict: 'erased', needsStrict: true }, false, 'evidence gone: open, warning'],
-  [{ verdict: 'erased', needsStrict: true }, true, 'evidence gone: open, open'],
-  [{ verdict: 'twice' }, true, 'written twice: finding, finding'],
-] as const)('a split value beside %j, with the check %s, gives %s', ([result, isChecked, expected]) => {
+  [{ verdict: 'passed' }, 'other data: open, open'],
+  [{ verdict: 'failed' }, 'other data: open, open'],
+  [{ verdict: 'failed', halfway: true }, 'other data: open, open'],
+  [{ verdict: 'erased', needsStrict: true }, 'evidence gone: open, open'],
+  [{ verdict: 'twice' }, 'written twice: finding, finding'],
+] as const)('a split value beside %j gives %s', ([result, expected]) => {
   const split = { details: ['split'], places: ['a', 'b'] };
-  const run = gradeSplit(runOf('lose-reply', { ...result, split }), isChecked);
+  const run = gradeSplit(runOf('lose-reply', { ...result, split }));
   expect(`${labelRun(run)}: ${weighRun(run, true)}, ${weighRun(run, false)}`).toBe(expected);
   expect(run.details).toEqual(['split']);
 });
@@ -172,10 +168,7 @@ test.for([
 test('an accepted difference elsewhere does not hide a split value', () => {
   const split = { details: [], places: ['a', 'b'] };
   const run = runOf('lose-reply', { verdict: 'differs', places: ['log'], split });
-  expect(gradeSplit(run, true).places).toEqual(['log', 'a', 'b']);
-  // Without the check, the entry still covers the run, and the split is only reported.
-  const accepted = { ...gradeSplit(run, false), accepted: { reason: '' } };
-  expect([accepted.places, listOpenSplits([accepted]).length]).toEqual([['log'], 1]);
+  expect(gradeSplit(run).places).toEqual(['log', 'a', 'b']);
 });
 
 test.for([
@@ -214,25 +207,4 @@ test('the traps at a startup come last, and --skip-startup keeps only those that
     return deferStartup(plan, [2], { only, 'skip-startup': skips }).targets.map(({ number }) => number);
   };
   expect([order(false), order(true), order(true, 2)]).toEqual([[3, 1, 2], [3], [3, 2]]);
-});
-
-test('slow traps stop after three statements without a timeout, unless the store has shown one', () => {
-  const commits = commitsOf('SET a 1', 'SET a 2', 'SET b 1', 'SET c 1', 'SET d 1');
-  const { targets } = planSweep(
-    commits,
-    commits,
-    { ...wishes, only: [{ commit: null, effect: 'slow-reply' }] },
-    1,
-  );
-  const survey = new TimeoutSurvey();
-  for (const target of targets)
-    survey.noteUntried(target, survey.isWorthTrying(target) ? 'no-timeout' : 'skipped');
-  expect(describeUntriedTimeouts(survey.untried, 6000)).toMatch(
-    /^5 slow traps: .* within 6s at commit 1, commit 3 and commit 4, or swallowed the error; replab skipped the later commits/,
-  );
-
-  const last = targets.at(-1)!;
-  expect(survey.isWorthTrying({ ...last, storeIndex: 1 })).toBe(true);
-  survey.noteTimeout(last);
-  expect(targets.filter((target) => survey.isWorthTrying(target))).toEqual([last]);
 });

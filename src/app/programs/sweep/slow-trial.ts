@@ -7,7 +7,12 @@
  *     no timeout        waits for the whole `--hold`, and ends as usual              no result
  */
 import type { TrapDelay } from '../../../model/commit.ts';
-import { hasExtraRead, hasResent } from '../../../verify/traces/failure-signs.ts';
+import {
+  hasCancelled,
+  hasExtraRead,
+  hasExtraWrite,
+  hasResent,
+} from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap } from './job.ts';
 import type { Target } from './plan.ts';
 import { groupRun, isFinding, type TrappedRun } from './result.ts';
@@ -29,7 +34,7 @@ export interface SlowResult {
   readonly delay: TrapDelay;
 }
 
-/** Null if the program did not time out. */
+/** Null if the program did not time out. The `survey` learns the outcome. */
 export async function trySlowTrap(
   target: Target,
   holdMs: number,
@@ -46,7 +51,11 @@ export async function trySlowTrap(
   const first = { run: await steps.judge(sprung), delay };
 
   if (hasTimedOut(sprung, survey.hasTimeoutAt(target))) survey.noteTimeout(target);
-  else if (first.run.verdict === 'passed') return null;
+  else if (first.run.verdict === 'passed') {
+    const isCancelled = sprung.site !== null && hasCancelled(sprung.site);
+    survey.noteUntried(target, isCancelled ? 'cancel-request' : 'no-timeout', holdMs);
+    return null;
+  }
 
   const mayHideRetry = first.run.program.exit !== 0 && sprung.trap?.delayEndedBy !== 'retry';
   if (!mayHideRetry || sprung.site === null || isFinding(first.run)) return first;
@@ -60,7 +69,8 @@ export async function trySlowTrap(
 /** `isKnown`: the statement has timed out in another run. */
 function hasTimedOut({ run, trap, site }: SprungTrap, isKnown: boolean): boolean {
   if (site === null) return false;
-  if (trap?.delayEndedBy === 'cancel' || run.program.exit !== 0 || hasResent(site)) return true;
+  if (trap?.delayEndedBy === 'cancel' || run.program.exit !== 0) return true;
+  if (hasResent(site) || hasExtraWrite(site)) return true;
   // An extra read may look the write up after a timeout. But a program that polls also reads more while it waits.
   return isKnown && hasExtraRead(site);
 }

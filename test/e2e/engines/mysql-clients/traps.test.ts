@@ -64,7 +64,8 @@ await describeEngines('on', (engine) => {
     async ([way, exit, words]) => {
       const result = await replab.run([
         'sweep',
-        '--strict',
+        '--check',
+        'no-timeouts',
         ...flags,
         '--',
         process.execPath,
