@@ -81,7 +81,7 @@ test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as 
     return text;
   };
   const sweep = `sweep --strict --check split-values --timeout ${longLimit}`;
-  const check = 'run --lag 1m --check stale-reads';
+  const check = 'run --lag 1m';
 
   // An `again:` line also repeats the timeout of this test.
   const findings = (await outputOf(sweep, 1)).replaceAll(` --timeout ${longLimit}`, '');

@@ -49,12 +49,12 @@ describe.skipIf(!hasClients())('after a failure of a reader', () => {
 });
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
-  'the check for stale reads on PostgreSQL is not decided, although the broken connection makes the program fail',
+  'the check for stale reads on PostgreSQL is not decided, and the program that the broken connection fails keeps its exit code',
   async () => {
     const client = `new (require('pg').Client)(process.env.DATABASE_URL || process.exit(9))`;
     const script = `node -e "const c = ${client}; c.connect().then(() => c.query('select planted'))"`;
     const { exit, said } = await run('run --engine postgres --nodes 2 --check stale-reads', script);
     expect(said).toMatch(/ended with exit 1[^]*stale reads not decided: the reader/);
-    expect(exit).toBe(2);
+    expect(exit).toBe(1);
   },
 );

@@ -71,6 +71,23 @@ describe.skipIf(!hasClients())('--serve', () => {
     );
   });
 
+  test.for([
+    ['true', [], 1],
+    ['exit 42', [], 42],
+    ['true', ['--check', 'no-server-crash'], 0],
+  ] as const)('after a crash of the server and `%s`, run %j exits with %i', async ([last, flags, exit]) => {
+    const words = serve('run', serveLine(`${redisCli} ping; kill -9 $PPID`), '--json', ...flags);
+    const ran = await own.run(words.toSpliced(-1, 1, `${sendRequest}; ${last}`));
+    expect([ran.exit, JSON.parse(ran.stdout)]).toMatchObject([
+      exit,
+      {
+        exit,
+        server: { crash: expect.stringContaining('the server') },
+        problems: exit === 1 ? [expect.stringMatching(/^Failed: the server .*no-server-crash/)] : [],
+      },
+    ]);
+  });
+
   test('a server that has connected gets no advice on its address', async () => {
     const { stderr } = await own.run(serve('run', `${redisCli} ping; exit 3`));
     expect(stderr).toContain('replab: The command of --serve ended with exit 3');

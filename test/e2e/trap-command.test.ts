@@ -40,10 +40,26 @@ test('each view of a cluster names the statement that a trap hit, and the same t
   );
 });
 
-test('the summary of a run tells of traps that a reset has removed, also of one that never fired', async () => {
+test('a run is not decided if a trap never fired, although a reset has removed it and its successor fires', async () => {
   const script =
-    'replab trap lose-request; replab trap hang --match typo; replab put seat 1 --as-app; replab reset';
-  const { exit, stderr } = await shell().run(['run', '--nodes', '1', '--', 'sh', '-c', script]);
-  expect(exit).toBe(0);
+    'replab trap lose-request; replab trap hang --match typo; replab put seat 1 --as-app; replab reset; ' +
+    'replab trap lose-reply; replab put seat 1 --as-app; true';
+  const page = join(tempDir(), 'run.html');
+  const { exit, stderr } = await shell().run([
+    'run',
+    '-q',
+    '--nodes=1',
+    '--report',
+    page,
+    '--',
+    'sh',
+    '-c',
+    script,
+  ]);
+  expect(exit).toBe(2);
+  expect(unfold(stderr)).toMatch(
+    /Not decided: f2 \(trap hang --match typo\) never fired\. .*no-unfired-traps/,
+  );
+  expect(readFileSync(page, 'utf8')).toContain('not decided: f2');
   expect(stderr).toMatch(/traps +f2 never fired: hang --match typo\n +f1 lose-request fired at n1: .*seat/);
 });

@@ -68,6 +68,14 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
     );
   });
 
+  test('a trap that never fired on the second store leaves the run not decided', async () => {
+    const trap = ['sh', '-c', 'replab trap hang -c "${REPLAB_REDIS_CLUSTER:?}"'];
+    expect(await shell().run(['run', ...pair, '--nodes', '1', '--', ...trap])).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('f1 (trap hang) on Redis never fired'),
+    });
+  });
+
   test('a failed start and SIGKILL end both clusters', { tags: 'commit' }, async () => {
     const own = shell();
     const run = (...words: string[]) => own.run(['run', ...pair, '--nodes', '1', ...words, '--', 'true']);

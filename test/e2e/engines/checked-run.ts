@@ -4,15 +4,12 @@ import type { ReviewedReads } from '../../../src/app/programs/run/accept-reads.t
 import { tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 
-/** Starts `run --check stale-reads` with a follower that is an hour late. The command only waits, and the test takes the part of the program. */
+/** Starts a run with a follower that lags by an hour, so it checks reads. The command only waits, and the test takes the part of the program. */
 export async function startCheckedRun(engine: string, schema: string, accepted = '', flags: string[] = []) {
   const [own, dir] = [shell(), tempDir()];
   const [file, page] = [join(dir, 'replab.yaml'), join(dir, 'run.html')];
   writeFileSync(join(dir, 'schema.sql'), schema);
-  writeFileSync(
-    file,
-    `engine: ${engine}\nnodes: 2\ninit: schema.sql\nlag: 1h\ncheck: stale-reads\nallow: [FROM feed, typo]`,
-  );
+  writeFileSync(file, `engine: ${engine}\nnodes: 2\ninit: schema.sql\nlag: 1h\nallow: [FROM feed, typo]`);
   const acceptedFile = join(dir, 'replab.accepted.yaml');
   writeFileSync(acceptedFile, accepted);
   const script =

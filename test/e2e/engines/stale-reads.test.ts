@@ -281,7 +281,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
     expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 9, false]);
   });
 
-  test('a read that is polled until it is fresh recovers, and exit 255 hides no other', async () => {
+  test('a read that is polled until it is fresh recovers, and a failed command keeps its exit code', async () => {
     const { own, connectBoth, end } = await startRun();
     const [leader, replica] = await connectBoth();
     const poll = '(select min(balance) = 90 from users)';
@@ -294,7 +294,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
     await own.ok('heal');
     await until('a fresh read', isFresh);
     expect(await end(255)).toMatchObject({
-      exit: 1,
+      exit: 255,
       json: {
         commandExit: 255,
         staleReads: {
@@ -305,24 +305,31 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
     });
   });
 
-  test('does not pass data that change without a commit of the program', async () => {
-    const { own, connectBoth, end } = await startRun();
-    const [leader, replica] = await connectBoth();
-    await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
-    // A standby delays only commits. Without an earlier one, it would replay the lock of the refresh, and block the read.
-    await own.ok('sql', 'insert into feed values (1)');
-    await leader.query('refresh materialized view stamp');
-    for (const text of ['table stamp', 'select find_stamp()', 'table far', 'table linked', 'table frozen'])
-      await replica.query(text);
-    const { exit, json } = await end();
-    expect([exit, json.staleReads.commits]).toEqual([2, 0]);
-    expect(json.staleReads.unjudged.map(({ statement }) => statement)).toEqual([
-      'table stamp',
-      'select find_stamp()',
-      'table far',
-      'table linked',
-    ]);
-  });
+  test.for([
+    [['--check', 'stale-reads'], 2, 'stale reads not decided'],
+    [[], 0, 'warning'],
+  ] as const)(
+    'with %j, data that change without a commit of the program give exit %i',
+    async ([flags, code, word]) => {
+      const { own, connectBoth, end } = await startRun('', ...flags);
+      const [leader, replica] = await connectBoth();
+      await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+      // A standby delays only commits. Without an earlier one, it would replay the lock of the refresh, and block the read.
+      await own.ok('sql', 'insert into feed values (1)');
+      await leader.query('refresh materialized view stamp');
+      for (const text of ['table stamp', 'select find_stamp()', 'table far', 'table linked', 'table frozen'])
+        await replica.query(text);
+      const { exit, json } = await end();
+      expect([exit, json.staleReads.commits]).toEqual([code, 0]);
+      expect(json).toMatchObject({ readVerdict: expect.stringMatching(`^${word}: 4 of .* may be stale`) });
+      expect(json.staleReads.unjudged.map(({ statement }) => statement)).toEqual([
+        'table stamp',
+        'select find_stamp()',
+        'table far',
+        'table linked',
+      ]);
+    },
+  );
 
   test('passes a program that reads at no replica, and warns even with --quiet', async () => {
     const flags = ['--quiet', '--engine', 'postgres', '--nodes', '2', '--check', 'stale-reads'];
@@ -331,6 +338,29 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       0,
       expect.stringContaining('nothing to judge: no read went to a replica'),
     ]);
+  });
+
+  test('is named as not tried without --lag, if the program has used a replica', async () => {
+    const connectToReplica = `const c = new (require('pg').Client)(process.env.REPLICA_URL || process.exit(9)); c.connect().then(() => c.end())`;
+    const program = [process.execPath, '-e', connectToReplica];
+    expect(
+      await shell().run(['run', '--engine', 'postgres', '--nodes', '2', '--', ...program]),
+    ).toMatchObject({
+      exit: 0,
+      stderr: expect.stringMatching(/not tried .*--lag/),
+    });
+  });
+});
+
+test('--lag checks no reads on an engine that cannot, so --accept is refused', async () => {
+  const words = ['run', '--quiet', '--nodes', '2', '--lag', '1s'];
+  expect(await shell().run([...words, '--', 'sh', '-c', 'replab url; exit 42'])).toMatchObject({
+    exit: 42,
+    stderr: expect.stringMatching(/^replab: sh ended with exit 42 .*\n$/),
+  });
+  expect(await shell().run([...words, '--accept', '--', 'true'])).toMatchObject({
+    exit: 3,
+    stderr: expect.stringContaining('--accept has no results'),
   });
 });
 

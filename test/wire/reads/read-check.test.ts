@@ -93,7 +93,6 @@ const differs = {
 
 test('the report names the read and the write, without control characters', async () => {
   expect(describeReads(await checkOneRead(differs), true, plain)).toEqual([
-    'replab: 1 stale of 1 read at replicas',
     '  stale        read 1',
     String.raw`               once at n2: other \u001b[2J rows`,
     '    missed     write 1',
@@ -118,7 +117,7 @@ test('the hints have a pattern for the long statement of an ORM, and a way aroun
 test("a concurrent write excuses a difference only if the leader's snapshot may have it", async () => {
   const later = [write(2), write(3), write(4), { ...write(4), isOpaque: true as const }];
   const reports = await Promise.all(later.map((one) => checkOneRead(differs, (ledger) => ledger.begin(one))));
-  expect(reports.map((report) => judgeReadReport(report).exit)).toEqual([2, 1, 1, 2]);
+  expect(reports.map((report) => judgeReadReport(report, true).exit)).toEqual([2, 1, 1, 2]);
 });
 
 test('the check passes only if it knows that no read was stale', async () => {
@@ -134,9 +133,13 @@ test('the check passes only if it knows that no read was stale', async () => {
     },
     null,
   ];
-  expect([right, ...open].map((report) => judgeReadReport(report).exit)).toEqual([0, 2, 2, 2, 2, 2]);
+  expect([right, ...open].map((report) => judgeReadReport(report, true).exit)).toEqual([0, 2, 2, 2, 2, 2]);
+  // Unless the user has named the check, a read without a verdict is a warning. An unlisted read may be a stale one.
+  expect(open.map((report) => judgeReadReport(report, false))).toMatchObject(
+    [0, 0, 0, 2, 0].map((exit) => ({ exit, tone: 'caution' })),
+  );
   for (const empty of [{ reads: 0 }, { commits: 0 }])
-    expect(judgeReadReport({ ...right, ...empty })).toMatchObject({ exit: 0, tone: 'caution' });
+    expect(judgeReadReport({ ...right, ...empty }, true)).toMatchObject({ exit: 0, tone: 'caution' });
 });
 
 test('a read whose answer breaks off after a row is not judged, also after a reset', async () => {

@@ -4,7 +4,7 @@ import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { programArgument, serveOptions } from './serve-options.ts';
 import { startOptions } from '../clusters/up-options.ts';
-import { readCheckOptions, requireCheckable } from './stale-read-options.ts';
+import { predictCluster, readCheckOptions } from './stale-read-options.ts';
 
 const runOptions = {
   ...serveOptions,
@@ -21,8 +21,9 @@ export const runProgramCommand = defineCommand({
   notes: [
     "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS, COUCHDB_URL), REPLICA_URL and the environment variables of the engine's own client. REPLAB_CLUSTER is set too, so a test can call `replab kill @leader` or any other command.",
     'With --with redis, it also gets REDIS_URL, REDIS_REPLICA_URL and REPLAB_REDIS_CLUSTER: see `replab help two-stores`.',
-    'replab exits with the exit code of the command, and prints a summary of faults and connections on standard error. With --json, the summary is the last line of standard output.',
-    'With --check stale-reads, it exits with 1 if a read on a replica missed an earlier write of the program, and with 2 if it cannot decide: see `replab help stale-reads`.',
+    'If the command fails, replab exits with its exit code. Otherwise it exits with 1 after a stale read or a crash of the server of --serve, and with 2 (not decided) if a trap never fired or nothing used the cluster.',
+    'With --lag, replab checks whether a read on a replica missed an earlier write of the program: see `replab help stale-reads`.',
+    'A summary of faults and connections goes to standard error. With --json, it is the last line of standard output.',
     '`replab help testing` goes from a failing test to its fix. `replab help running` explains the environment variables, signals and replab.yaml.',
   ],
   args: { command: programArgument },
@@ -46,7 +47,7 @@ export const runProgramCommand = defineCommand({
   unwindMs: 8000,
   async run(context, { args: { command }, options }) {
     const host = await (await import('./program-cluster.ts')).hostProgram(context, 'run', command, options);
-    requireCheckable(context, options);
-    return (await import('../../programs/run/run-on-cluster.ts')).runOnNewCluster(host, options);
+    const { runOnNewCluster } = await import('../../programs/run/run-on-cluster.ts');
+    return runOnNewCluster(host, options, predictCluster(context, options));
   },
 });

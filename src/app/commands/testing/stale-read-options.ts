@@ -1,12 +1,11 @@
-import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findEngineOf } from '../../../engines/engine-names.ts';
 import { findKind, nameDefaultMode } from '../../../engines/engines.ts';
-import { requireStandbys } from '../../programs/run/start-check.ts';
-import type { Context, ValuesOf } from '../command.ts';
+import type { CheckedCluster } from '../../programs/run/start-check.ts';
+import type { Context } from '../command.ts';
 import { repeated, text, UsageError } from '../params.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
-import { defineCheckOption, isChecked } from '../clusters/check-option.ts';
+import { defineCheckOption } from '../clusters/check-option.ts';
 import type { StartValues } from '../clusters/up-options.ts';
 
 export const readCheckOptions = {
@@ -20,21 +19,10 @@ export const readCheckOptions = {
   ...acceptOptions,
 };
 
-/** Refuses before the start, unless kept data may decide the engine. */
-export function requireCheckable(
-  context: Context,
-  options: StartValues & ValuesOf<typeof readCheckOptions>,
-): void {
-  const checksReads = isChecked(options, 'stale-reads');
-  if (!checksReads && !options.check.includes('none') && options.allow.length > 0)
-    context.announce('warning: --allow has no effect without --check stale-reads.');
-  if (options.accept && !checksReads)
-    throw usageError(
-      'run',
-      '--accept needs --check stale-reads, because a run has no other results to accept.',
-    );
-  if (!checksReads || typeof context.typedCluster === 'string') return;
+/** The cluster that the options describe, so that a mistake is refused before the start. Null if kept data may decide. */
+export function predictCluster(context: Context, options: StartValues): CheckedCluster | null {
+  if (typeof context.typedCluster === 'string') return null;
   const engine = findEngineOf(options.engine);
   const kind = findKind({ engine: engine.name, mode: options.mode ?? nameDefaultMode(engine) });
-  if (kind !== null) requireStandbys(kind, pickModeOptions(options));
+  return kind && { kind, spec: { options: pickModeOptions(options), lagMs: options.lag?.delayMs ?? 0 } };
 }

@@ -8,23 +8,13 @@ import type { Style } from '../../../lib/style.ts';
 import { usesPgCursor } from '../../../wire/postgres/reads/repeatable.ts';
 import { hasOldSnapshot } from '../../../wire/reads/read.ts';
 import type { ReviewedReads } from './accept-reads.ts';
-import { judgeReadReport } from './read-verdict.ts';
 
 const labelWidth = 15;
 /** `--json` has more. */
 const limits = { groups: 20, writes: 3, callers: 20, characters: 300 };
 
-/** The findings of `--check stale-reads`, in the columns of the summary. */
-export function describeReads(
-  report: ReviewedReads | null,
-  hadFaults: boolean,
-  style: Style,
-): readonly string[] {
-  const { text, tone } = judgeReadReport(report);
-  return [`replab: ${style[tone](text)}`, ...(report === null ? [] : listFindings(report, hadFaults, style))];
-}
-
-function listFindings(report: ReviewedReads, hadFaults: boolean, style: Style): readonly string[] {
+/** The findings of the check for stale reads, in the columns of the summary. */
+export function describeReads(report: ReviewedReads, hadFaults: boolean, style: Style): readonly string[] {
   const row = (label: string, text: string, tone: keyof Style = 'dim'): readonly string[] =>
     foldWords(escapeControls(cutOutMiddle(text, limits.characters)).split(' '), 80 - labelWidth, 0).map(
       (line, i) => style[tone](`  ${i === 0 ? label : ''}`.padEnd(labelWidth)) + line,

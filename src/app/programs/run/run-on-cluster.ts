@@ -6,7 +6,7 @@ import {
   toReplabError,
   type ReplabError,
 } from '../../../cluster/control/errors/errors.ts';
-import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
@@ -26,16 +26,22 @@ import { summarizeRun, type ProgramSummary } from './summary.ts';
 import { hasReaderFailed, readerFailure } from '../../../model/commit.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
-import type { AcceptedResults, AcceptOptions } from '../accepted.ts';
+import type { AcceptedResults } from '../accepted.ts';
 import { acceptReads, openAcceptedReads, type ReviewedReads } from './accept-reads.ts';
-import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
+import type { CheckName, ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
 import { describeAcceptedFile, describeReads } from './read-report-text.ts';
-import { judgeReadReport } from './read-verdict.ts';
+import { judgeReadReport, type ReadVerdict } from './read-verdict.ts';
 import { findFailedChecks, type FailedCheck } from './run-checks.ts';
 import { watchProgramCalls } from '../../../cluster/state/program-calls.ts';
-import { startCheck, type CheckOptions } from './start-check.ts';
+import {
+  decideReadCheck,
+  startCheck,
+  type CheckedCluster,
+  type CheckOptions,
+  type ReadCheckState,
+} from './start-check.ts';
 
-type RunValues = HostedOptions & CheckOptions & AcceptOptions & { readonly 'leave-up': boolean };
+type RunValues = HostedOptions & CheckOptions & { readonly 'leave-up': boolean };
 
 interface Ended {
   readonly exit: number;
@@ -53,6 +59,8 @@ interface WatchedRun {
 }
 
 interface ReviewedRun extends WatchedRun {
+  readonly readCheck: ReadCheckState;
+  /** Null unless `readCheck` is on. */
   readonly known: AcceptedResults | null;
 }
 
@@ -60,8 +68,12 @@ interface Review {
   readonly summary: ProgramSummary | null;
   /** Only with `--with`. */
   readonly second?: SecondStore & { readonly summary: ProgramSummary | null };
-  /** Only with `--check stale-reads`. Null if the cluster could not give it. */
+  /** Only if reads were checked. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
+  /** Null unless reads were checked. */
+  readonly readVerdict: ReadVerdict | null;
+  /** The optional checks that would suit this program. */
+  readonly notTried: readonly CheckName[];
   /** Empty if the command has failed. Stale reads are not among them. */
   readonly failedChecks: readonly FailedCheck[];
   /** The last of `pages`, which are the files of `--report` that were written. */
@@ -73,101 +85,107 @@ interface Review {
   readonly unwritten: ReplabError | null;
 }
 
-type Findings = Pick<Review, 'summary' | 'second' | 'staleReads'>;
+type Findings = Pick<
+  Review,
+  'summary' | 'second' | 'staleReads' | 'readVerdict' | 'notTried' | 'failedChecks'
+>;
+
+type Summaries = Pick<Review, 'summary' | 'second'>;
 
 /** Success, and a command that the shell cannot execute or find. */
 const exitsWithoutDenial = [0, 126, 127];
 
-export async function runOnNewCluster(host: ProgramHost, options: RunValues): Promise<ProgramResult> {
-  const { cluster, command } = host;
-  const known = host.isChecked('stale-reads') ? await openAcceptedReads(host, command, options) : null;
-  const started = await host.start(cluster);
+/** `predicted` is the cluster that the options describe; null if only the start can tell. */
+export async function runOnNewCluster(
+  host: ProgramHost,
+  options: RunValues,
+  predicted: CheckedCluster | null,
+): Promise<ProgramResult> {
+  const openKnown = (): Promise<AcceptedResults> => openAcceptedReads(host, host.command, options);
+  // A start takes seconds, so mistakes in the options and in the accepted results are refused before it.
+  const opened = predicted && decideReadCheck(host, predicted, options) === 'on' ? await openKnown() : null;
+  const started = await host.start(host.cluster);
   try {
+    const readCheck = await started.use((main) => startCheck(host, main, options));
+    const known = readCheck === 'on' ? (opened ?? (await openKnown())) : null;
     const watched = await runUntilEnd(host, started, options);
     const { ended } = watched;
-    host.logLine(cluster);
+    host.logLine(host.cluster);
     if (!exitsWithoutDenial.includes(ended.exit) || ended.server?.crash) host.explainClosedPorts();
-    const heading = {
-      title: `${basename(command[0]!)} on ${started.title}`,
-      verdict: judgeEnd(ended),
-    };
-    const { unwritten, pages, failedChecks, ...review } = await reviewRun(
-      host,
-      started,
-      { ...watched, known },
-      options,
-      heading,
-    );
-    const isUnconnected =
-      review.summary !== null && failedChecks.some(({ check }) => check === 'unused-cluster');
-    if (isUnconnected) host.explainClosedPorts();
 
-    const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
-    const isUndecided = isSpoiled(review);
-    const exits = [verdict?.exit, ...failedChecks.map((one) => one.exit)];
-    const checked = isUndecided
-      ? exitCodes.inconclusive
-      : ([exitCodes.violated, exitCodes.inconclusive].find((code) => exits.includes(code)) ?? exitCodes.ok);
-    const exit = chooseExit(ended, checked, isUndecided, unwritten);
-    const leftUp =
-      (ended.exit !== 0 || checked === exitCodes.violated) &&
-      options['leave-up'] &&
-      (await started.release());
-    const json = {
-      schema: 'replab.run/1',
-      cluster,
-      command,
-      ...ended,
-      commandExit: ended.exit,
-      ...review,
-      ...(isUnconnected && { isUnconnected }),
-      leftUp,
-      ...(started.init && { init: started.init }),
-    };
-    return {
-      kind: 'document',
-      json,
-      text: () => '',
-      ...(exit === null ? { programExit: ended.exit } : { exit }),
-      // --quiet must not hide the cause of an exit code, a cluster that is still up, or a check that proved nothing.
-      closing: (style, isQuiet) =>
-        isQuiet &&
-        !ended.timedOut &&
-        !ended.server?.crash &&
-        unwritten === null &&
-        exit === null &&
-        !leftUp &&
-        describeAcceptedFile(review.staleReads?.acceptedFile).length === 0 &&
-        verdict?.tone !== 'caution'
-          ? ''
-          : describeEnd(started, { ...json, pages }, style),
-      ...(leftUp && { next: adviseOnLeftUp(started, ['status', 'env']) }),
-    };
+    const review = await reviewRun(host, started, { ...watched, readCheck, known }, options);
+    return await concludeRun(host, started, ended, review, options);
   } finally {
     await started.end();
   }
 }
 
-/** A reader of the proxy has failed under a trap or a check. That may have hidden a commit, or made the program fail. */
-function isSpoiled(findings: Findings): boolean {
-  return hasSpoiledTrap(findings) || hasReaderFailed(findings.staleReads?.unread ?? []);
+async function concludeRun(
+  host: ProgramHost,
+  started: ProgramCluster,
+  ended: Ended,
+  review: Review,
+  options: RunValues,
+): Promise<ProgramResult> {
+  const { unwritten, pages: _, failedChecks, readVerdict, ...fields } = review;
+  const isUnconnected =
+    review.summary !== null && failedChecks.some(({ check }) => check === 'unused-cluster');
+  if (isUnconnected) host.explainClosedPorts();
+
+  const checked = findFailure(review)?.exit ?? exitCodes.ok;
+  const exit = unwritten === null || checked === exitCodes.violated ? checked : exitCodeOf(unwritten);
+  const leftUp =
+    (ended.exit !== 0 || checked === exitCodes.violated) && options['leave-up'] && (await started.release());
+  // --quiet must not hide the cause of an exit code, a cluster that is still up, or a check that proved nothing.
+  const isNotable =
+    ended.timedOut ||
+    Boolean(ended.server?.crash) ||
+    exit !== exitCodes.ok ||
+    leftUp ||
+    describeAcceptedFile(review.staleReads?.acceptedFile).length > 0 ||
+    readVerdict?.tone === 'caution';
+  const json = {
+    schema: 'replab.run/1',
+    cluster: host.cluster,
+    command: host.command,
+    ...ended,
+    commandExit: ended.exit,
+    ...fields,
+    ...(readVerdict && { readVerdict: readVerdict.text }),
+    ...(isUnconnected && { isUnconnected }),
+    leftUp,
+    ...(started.init && { init: started.init }),
+  };
+  return {
+    kind: 'document',
+    json,
+    text: () => '',
+    // The command's own failure keeps its exit code, whatever the checks have found.
+    ...(ended.exit !== 0 || exit === exitCodes.ok ? { programExit: ended.exit } : { exit }),
+    closing(style, isQuiet) {
+      const { text, tone } = judgeEnd(ended);
+      const heading = `replab: ${host.command[0]} ${style[tone](text)} after ${formatDuration(ended.tookMs)}, on ${started.title}`;
+      if (isQuiet && !isNotable) return ended.exit === 0 ? '' : heading;
+      return [heading, ...describeEnd(started, { ...ended, ...review, leftUp }, style)].join('\n');
+    },
+    ...(leftUp && { next: adviseOnLeftUp(started, ['status', 'env']) }),
+  };
 }
 
-function hasSpoiledTrap({ summary, second }: Findings): boolean {
+/** The finding that decides the exit code and the heading of the page, if the command has passed. */
+function findFailure(findings: Findings): Pick<FailedCheck, 'exit' | 'text'> | undefined {
+  // A failed reader of the proxy may have hidden a commit, or caused any other finding.
+  if (hasSpoiledTrap(findings) || hasReaderFailed(findings.staleReads?.unread ?? []))
+    return { exit: exitCodes.inconclusive, text: `not decided: ${readerFailure}` };
+  const results = [...(findings.readVerdict ? [findings.readVerdict] : []), ...findings.failedChecks];
+  return (
+    results.find(({ exit }) => exit === exitCodes.violated) ??
+    results.find(({ exit }) => exit === exitCodes.inconclusive)
+  );
+}
+
+function hasSpoiledTrap({ summary, second }: Summaries): boolean {
   return summary?.isUndecided === true || second?.summary?.isUndecided === true;
-}
-
-/** Null: that of the command. A timeout or a signal says more than a finding, because the run is not complete. */
-function chooseExit(
-  { exit, timedOut }: Ended,
-  checked: ExitCode,
-  isUndecided: boolean,
-  unwritten: ReplabError | null,
-): ExitCode | null {
-  if ((checked === exitCodes.violated || isUndecided) && !timedOut && !isSignalExit(exit)) return checked;
-  if (exit !== 0) return null;
-  if (unwritten !== null) return exitCodeOf(unwritten);
-  return checked === exitCodes.ok ? null : checked;
 }
 
 async function runUntilEnd(
@@ -177,7 +195,6 @@ async function runUntilEnd(
 ): Promise<WatchedRun> {
   const [variables, before, dir] = await started.useAll(async (clusters) => {
     const main = clusters[0]!;
-    if (host.isChecked('stale-reads')) await startCheck(main, options);
     return [
       await started.buildEnv(main),
       await Promise.all(clusters.map((cluster) => cluster.recentSnapshot())),
@@ -227,9 +244,8 @@ async function runInTerminal(
 async function reviewRun(
   host: ProgramHost,
   started: ProgramCluster,
-  { before, known, ended, hasCalledReplab }: ReviewedRun,
+  { before, readCheck, known, ended, hasCalledReplab }: ReviewedRun,
   { report: files, accept }: RunValues,
-  heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
   const { exit, timedOut } = ended;
   const problems: string[] = [];
@@ -260,23 +276,27 @@ async function reviewRun(
       return acceptReads(reads, accepted, exit === 0, false);
     }
   };
-  const found = { ...summaries, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
-  const ofStores = [found.summary, ...(found.second ? [found.second.summary] : [])];
-  const failedChecks = exit === 0 ? findFailedChecks(host, { summaries: ofStores, hasCalledReplab }) : [];
-  problems.push(...failedChecks.map(({ sentence }) => sentence));
+  const staleReads = known === null ? undefined : await stopCheck(known);
+  const ofStores = [summaries.summary, ...(summaries.second ? [summaries.second.summary] : [])];
+  const passed = { summaries: ofStores, hasCalledReplab, crash: ended.server?.crash ?? null };
+  const usesReplicas = (summaries.summary?.connections.openedToReplicas ?? 0) > 0;
+  const found: Findings = {
+    ...summaries,
+    ...(staleReads !== undefined && { staleReads }),
+    readVerdict: staleReads === undefined ? null : judgeReadReport(staleReads, host.isNamed('stale-reads')),
+    notTried: readCheck === 'untried' && usesReplicas ? ['stale-reads'] : [],
+    failedChecks: exit === 0 ? findFailedChecks(host, passed) : [],
+  };
+  if (hasSpoiledTrap(found)) problems.push(`The run is not decided, because ${readerFailure}.`);
+  problems.push(...found.failedChecks.map(({ sentence }) => sentence));
 
   const pages: string[] = [];
   for (const file of files) {
     try {
-      const lines = describeFindings(found, plain, true);
+      const lines = [...describeFindings(found, plain, true), ...problems];
       await started.writePage(file, {
-        ...heading,
-        ...(found.staleReads !== undefined && {
-          verdict: addReadVerdict(heading.verdict!, found.staleReads),
-        }),
-        ...((isSpoiled(found) || failedChecks.length > 0) && {
-          verdict: { text: 'not decided', tone: 'warn' },
-        }),
+        title: `${basename(host.command[0]!)} on ${started.title}`,
+        verdict: judgeForPage(ended, found),
         ...(lines.length > 0 && { summary: lines.join('\n') }),
       });
       pages.push(resolve(file));
@@ -284,7 +304,7 @@ async function reviewRun(
       unwritten = addProblem(`replab did not write ${file}.`, error);
     }
   }
-  return { ...found, failedChecks, report: pages.at(-1) ?? null, pages, unwritten };
+  return { ...found, problems, report: pages.at(-1) ?? null, pages, unwritten };
 }
 
 async function summarizeStores(
@@ -292,7 +312,7 @@ async function summarizeStores(
   started: ProgramCluster,
   before: readonly Snapshot[],
   addProblem: (what: string, thrown: unknown) => void,
-): Promise<Findings> {
+): Promise<Summaries> {
   const summarize = (storeIndex: number, where: string): Promise<ProgramSummary | null> =>
     started
       .use((cluster) => summarizeRun(cluster, before[storeIndex]!, started.findDrops), storeIndex)
@@ -306,34 +326,34 @@ async function summarizeStores(
   return { summary, second: { ...second, summary: await summarize(1, ` on ${titleStore(second.store)}`) } };
 }
 
-function addReadVerdict(
-  end: NonNullable<PageRun['verdict']>,
-  reads: ReviewedReads | null,
-): PageRun['verdict'] {
-  const { text, tone } = judgeReadReport(reads);
-  return {
-    text: end.tone === 'good' ? text : `${end.text}; ${text}`,
-    tone: end.tone === 'bad' ? 'bad' : tone === 'caution' ? 'warn' : tone,
-  };
+function judgeForPage(ended: Ended, findings: Findings): PageRun['verdict'] {
+  const end = judgeEnd(ended);
+  const failure = findFailure(findings);
+  const text = (failure ?? findings.readVerdict)?.text;
+  if (text === undefined) return end;
+  if (ended.exit !== 0) return { ...end, text: `${end.text}; ${text}` };
+  if (failure?.exit === exitCodes.violated) return { text, tone: 'bad' };
+  return { text, tone: failure === undefined && findings.readVerdict?.tone === 'good' ? 'good' : 'warn' };
 }
 
 function describeFindings(
-  { summary, second, staleReads }: Findings,
+  { summary, second, staleReads, readVerdict, notTried }: Findings,
   style: Style,
   isForPage = false,
 ): readonly string[] {
   return [
     ...(summary === null ? [] : [describeRun(summary, style, isForPage)]),
+    ...(notTried.includes('stale-reads')
+      ? [style.dim('  not tried    the check for stale reads: add --lag 1s')]
+      : []),
     ...(second?.summary
       ? [
           `${titleStore(second.store)}:`,
           describeRun(second.summary, style, isForPage, 'REDIS_URL or REDIS_REPLICA_URL'),
         ]
       : []),
-    // The page has the verdict in its heading.
-    ...(staleReads === undefined
-      ? []
-      : describeReads(staleReads, summary?.faults.length !== 0, style).slice(isForPage ? 1 : 0)),
+    ...(readVerdict ? [`replab: ${style[readVerdict.tone](readVerdict.text)}`] : []),
+    ...(staleReads ? describeReads(staleReads, summary?.faults.length !== 0, style) : []),
   ];
 }
 
@@ -345,38 +365,32 @@ function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly 
 }
 
 function describeServer(
-  { exit, server, summary }: Ended & Pick<Review, 'summary'>,
+  { exit, server, summary, failedChecks }: Ended & Findings,
   style: Style,
 ): readonly string[] {
   if (server === undefined || (exit === 0 && server.crash === null)) return [];
   const lines = excerptOutput(server, 10);
+  const hasOwnSentence = failedChecks.some(({ check }) => check === 'server-crash');
   const isUnconnected = server.crash !== null && summary !== null && countOpened(summary.connections) === 0;
   return [
     ...(isUnconnected
       ? [style.caution('The server made no connection to the cluster. Map its variables with `env`.')]
       : []),
-    ...(server.crash === null ? [] : [style.caution(`${capitalize(server.crash)}.`)]),
+    ...(server.crash === null || hasOwnSentence ? [] : [style.caution(`${capitalize(server.crash)}.`)]),
     ...(lines.length === 0 ? [] : ['The server printed:', ...lines.map((line) => style.dim(line))]),
   ];
 }
 
 function describeEnd(
   started: ProgramCluster,
-  run: Ended &
-    Omit<Review, 'unwritten' | 'failedChecks'> & {
-      readonly command: readonly string[];
-      readonly leftUp: boolean;
-    },
+  run: Ended & Review & { readonly leftUp: boolean },
   style: Style,
-): string {
-  const { text, tone } = judgeEnd(run);
+): readonly string[] {
   return [
-    `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${started.title}`,
     ...describeFindings(run, style),
-    ...(hasSpoiledTrap(run) ? [style.caution(`The run is not decided, because ${readerFailure}.`)] : []),
     ...describeServer(run, style),
     ...run.problems.flatMap((problem) => fold(problem, 80)).map((line) => style.caution(line)),
     ...run.pages.map((page) => `The page of the run is ${page}.`),
     ...(run.leftUp ? [style.caution(`${describeLeftUp(started)}.`)] : []),
-  ].join('\n');
+  ];
 }

@@ -1,25 +1,63 @@
+/**
+ * Decides whether a run checks for stale reads. `--lag 1s` turns the check on wherever the engine can repeat a read at the
+ * leader. Without lag, the result would depend on luck, so the user has to name the check.
+ */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { inAnyMode } from '../../../cluster/servers/engine-lists.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
-import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import type { AcceptOptions } from '../accepted.ts';
+import type { ProgramHost } from '../host.ts';
 
-export interface CheckOptions {
+export interface CheckOptions extends AcceptOptions {
   readonly allow: readonly string[];
 }
 
-const checkedEngines = engines.filter(inAnyMode((mode) => mode.repeatsReads !== undefined));
-
-export async function startCheck(cluster: ClusterConnection, { allow }: CheckOptions): Promise<void> {
-  requireStandbys(cluster.kind, cluster.spec.options);
-  await cluster.request('reads-start', { allow });
+/** A running cluster, or the one that the options describe. */
+export interface CheckedCluster {
+  readonly kind: ClusterKind;
+  readonly spec: Pick<ClusterSpec, 'options' | 'lagMs'>;
 }
 
-export function requireStandbys(kind: ClusterKind, options: ModeOptions): void {
-  if (kind.repeatsReads?.(options) === true) return;
-  throw usageError(
-    'run',
-    `--check stale-reads needs --engine ${checkedEngines.map(({ name }) => name).join(' or ')} with one leader, and on PostgreSQL --log wal, because it asks a replica which commits it lacks.`,
-  );
+/** `untried`: the check lacks only `--lag`. */
+export type ReadCheckState = 'on' | 'untried' | 'off';
+
+const checkedEngines = engines.filter(inAnyMode((mode) => mode.repeatsReads !== undefined));
+const neededCluster = `--engine ${checkedEngines.map(({ name }) => name).join(' or ')} with one leader, and on PostgreSQL --log wal`;
+const withoutCheck = `this run does not check for stale reads. That check needs --lag or --check stale-reads, and ${neededCluster}`;
+
+/** Throws `usage` if the user has named a check that the cluster cannot do, or if `--accept` would have nothing to record. */
+export function decideReadCheck(
+  host: ProgramHost,
+  { kind, spec }: CheckedCluster,
+  { accept }: CheckOptions,
+): ReadCheckState {
+  const isPossible = kind.repeatsReads?.(spec.options) === true;
+  const isNamed = host.isNamed('stale-reads');
+  if (isNamed && !isPossible)
+    throw usageError(
+      'run',
+      `--check stale-reads needs ${neededCluster}, because it asks a replica which commits it lacks.`,
+    );
+
+  const isWanted = isPossible && host.isChecked('stale-reads');
+  if (isWanted && (isNamed || (spec.lagMs ?? 0) > 0)) return 'on';
+  if (accept) throw usageError('run', `--accept has no results to record, because ${withoutCheck}.`);
+  return isWanted ? 'untried' : 'off';
+}
+
+/** Starts the check if it is on. Kept data have their own engine and lag, so only the running cluster can tell. */
+export async function startCheck(
+  host: ProgramHost,
+  cluster: ClusterConnection,
+  options: CheckOptions,
+): Promise<ReadCheckState> {
+  const { allow } = options;
+  const state = decideReadCheck(host, cluster, options);
+  if (state === 'on') await cluster.request('reads-start', { allow });
+  else if (allow.length > 0 && host.isChecked('stale-reads'))
+    host.announce(`warning: --allow has no effect, because ${withoutCheck}.`);
+  return state;
 }
