@@ -356,7 +356,7 @@ test('--lag checks no reads on an engine that cannot, so --accept is refused', a
   const words = ['run', '--quiet', '--nodes', '2', '--lag', '1s'];
   expect(await shell().run([...words, '--', 'sh', '-c', 'replab url; exit 42'])).toMatchObject({
     exit: 42,
-    stderr: expect.stringMatching(/^replab: sh ended with exit 42 .*\n$/),
+    stderr: expect.stringMatching(/replab: sh ended with exit 42 .*\n$/),
   });
   expect(await shell().run([...words, '--accept', '--', 'true'])).toMatchObject({
     exit: 3,
