@@ -112,8 +112,7 @@ describe.runIf(hasClients())('a drill', () => {
 
   test.for([
     ['', 1, /^the new leader lacks \d+ acknowledged writes$/],
-    [' --sync 1', 0, /; no acknowledged write of a probe was lost$/],
-    [' --sync 1 --on-sync-lost degrade --sync-timeout 4s', 1, /^the new leader lacks/],
+    [' --sync 1 --on-sync-lost degrade --sync-timeout 4s', 1, /^the new leader lacks.*had fallen back/],
   ] as const)('--check lost-writes%s exits with %i', { tags: 'full' }, async ([flags, exit, summary]) => {
     expect(await drill(serveLine(increment), `--only switchover --check lost-writes${flags}`)).toMatchObject({
       exit,
@@ -121,6 +120,21 @@ describe.runIf(hasClients())('a drill', () => {
         { again: expect.not.stringContaining('--check') },
         { summary: expect.stringMatching(summary), again: expect.stringContaining('--check lost-writes') },
       ],
+    });
+  });
+
+  test('with --sync, finds no lost write', { tags: 'full' }, async () => {
+    expect(await drill(serveLine(increment), '--only lost-writes --sync 1')).toMatchObject({
+      exit: 0,
+      runs: [{ summary: expect.stringMatching(/; no acknowledged write of a probe was lost$/) }],
+    });
+  });
+
+  test('names a retry loop at the old leader', { tags: 'full' }, async () => {
+    const serve = `REDIS_URL=$FIRST; export REDIS_URL; ${serveLine(`until ${increment} >/dev/null 2>&1; do sleep 0.2; done`)}`;
+    expect(await drill(serve, '--env FIRST=n1 --only switchover --within 4s')).toMatchObject({
+      exit: 1,
+      runs: [{ summary: expect.stringContaining('keeps sending to the old leader n1') }],
     });
   });
 

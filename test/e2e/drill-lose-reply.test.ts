@@ -69,11 +69,11 @@ test.runIf(hasClients() && (await isEngineInstalled('redis')))(
 );
 
 test('--count is refused without its scenario', async () => {
-  const { exit, stderr } = await own.say('drill --count true --all --serve false -- false'.split(' '));
+  const { exit, stderr } = await own.say('drill --count true --only crash --serve false -- false'.split(' '));
   expect([exit, stderr]).toEqual([3, expect.stringContaining('--count judges only the scenario lose-reply')]);
 });
 
-test('`only: lose-reply` in replab.yaml selects the scenario only beside `count`, because a sweep has a trap of that name', async () => {
+test('`count` adds the scenario, and without it the `only: lose-reply` of replab.yaml is the trap of a sweep', async () => {
   enterTempDir();
   const runWith = async (more: object) => {
     // A probe that makes no connection ends the drill at once.
@@ -83,8 +83,14 @@ test('`only: lose-reply` in replab.yaml selects the scenario only beside `count`
     const { stdout, stderr } = await own.run(['drill', '--json']);
     const { runs, notTried } = JSON.parse(stdout) as DrillReport;
     const tasks = [...runs.map(({ scenario }) => scenario), ...notTried];
-    return { tasks, hasWarning: stderr.includes('add `--only lose-reply`') };
+    return { tasks, hasWarning: stderr.includes('add `count`') };
   };
   expect(await runWith({})).toEqual({ tasks: ['vanish', 'crash', 'switchover'], hasWarning: true });
   expect(await runWith({ count: 'true' })).toEqual({ tasks: ['lose-reply'], hasWarning: false });
+  expect((await runWith({ count: 'true', only: '1:lose-reply', verify: 'false' })).tasks).toEqual([
+    'vanish',
+    'crash',
+    'switchover',
+    'lose-reply',
+  ]);
 });

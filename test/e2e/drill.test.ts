@@ -342,6 +342,21 @@ describe.skipIf(!hasClients())('a drill', () => {
 });
 
 test.for([
+  ['--sync 1', true],
+  ['--preset consensus', true],
+  ['--sync 0', false],
+  ['--sync 1 --on-sync-lost degrade', false],
+] as const)(
+  'with %s, lost-writes is a default scenario: %s',
+  { tags: 'full' },
+  async ([flags, isDefault]) => {
+    // A probe that makes no connection ends the drill at once.
+    const { notTried } = await drill('sleep 600', `--ready true ${flags}`, 'true');
+    expect(notTried.includes('lost-writes')).toBe(isDefault);
+  },
+);
+
+test.for([
   ['', /--serve/],
   ['--serve', /a shell command/],
   ['--serve x --within 0s', /--within/],

@@ -2,6 +2,7 @@ import { engineNames, nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findEngineOf, secondStoreWords } from '../../../engines/engine-names.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
+import { readSettings } from '../../../replication/single-leader/settings.ts';
 import type { DrillOptions, ScenarioSelection } from '../../programs/drill/options.ts';
 import {
   defaultWithinMs,
@@ -22,10 +23,10 @@ import {
   withCompletion,
 } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { withModeFlags } from '../shared/mode-options.ts';
+import { pickModeOptions, withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
-import { defineCheckOption, isChecked, type CheckValues } from '../clusters/check-option.ts';
+import { defineCheckOption, isNamed, type CheckValues } from '../clusters/check-option.ts';
 import { splitStore } from '../clusters/second-store.ts';
 import { offerEngines, startOptions, type StartValues } from '../clusters/up-options.ts';
 
@@ -60,7 +61,8 @@ export const drillCommand = defineCommand({
     'For each scenario, replab starts your server, breaks the database, and runs the probe repeatedly. The usual results are: recovered, crashed, hangs, or never recovered.',
     'The probe is one request that makes the server write. It has to fail if that write fails, and must have no timeout, unless it waits for a queue worker. Each probe gets a new number in REPLAB_PROBE, and a UUID in REPLAB_PROBE_ID. The server and the probe get PORT and the environment variables of `replab run`.',
     '--upstream takes a URL or HOST:PORT on this machine, or the name of a variable that has it; `none` overrides replab.yaml. It works with any database, but that never fails over: see `replab help drill-upstream`.',
-    'Exit 0: the server recovered each time. Exit 1: it did not, --verify, --count or a --check failed, or a request failed in `loading`. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
+    '--count adds the scenario lose-reply. --sync adds lost-writes, unless it can fall back to asynchronous replication, or the engine is Redis.',
+    'Exit 0: the server recovered each time. Exit 1: it did not, it ended in a busy loop, it lost writes in spite of --sync, --verify, --count or a --check failed, or a request failed in `loading`. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
   ],
   args: {
     command: withCompletion(
@@ -103,7 +105,7 @@ export const drillCommand = defineCommand({
         isCommandLineOnly: true,
       },
       count: shellOption(
-        'shell command that prints a number which each probe raises, such as a count of rows; with it, --only lose-reply finds a retry that writes twice',
+        'shell command that prints a number which each probe raises, such as a count of rows; it adds the scenario lose-reply, which finds a retry that writes twice',
       ),
       ...seriesOptions,
       'leave-up': {
@@ -133,8 +135,8 @@ export const drillCommand = defineCommand({
     },
     { run: 'replab drill', does: 'take the server and the probe from replab.yaml: see `replab init`' },
     {
-      run: `replab drill --only lose-reply --count 'psql -Atc "select count(*) from orders"'`,
-      does: 'lose the reply to each query, and check that no retry writes twice',
+      run: `replab drill --count 'psql -Atc "select count(*) from orders"'`,
+      does: 'also lose the reply to each query, and check that no retry writes twice',
     },
     {
       run: 'replab drill --upstream 127.0.0.1:1433 --env DB_PORT=port',
@@ -146,8 +148,8 @@ export const drillCommand = defineCommand({
       does: 'repeat one scenario, and keep the cluster if it fails',
     },
     {
-      run: 'replab drill --check lost-writes --check busy-loop --sync 1',
-      does: 'also demand that no write of a passed probe is lost, and that the server becomes idle again',
+      run: 'replab drill --sync 1',
+      does: 'also demand that a failover loses no write of a passed probe',
     },
     {
       run: "replab drill --only lost-writes --verify './check-orders'",
@@ -172,7 +174,7 @@ export const drillCommand = defineCommand({
     const selections = isTyped('only') ? options.only : dropSweepTraps(options);
     if (selections.length < options.only.length)
       context.warn(
-        'Without `count`, the `only: lose-reply` of the options file is for a sweep. For the scenario, add `--only lose-reply`.',
+        'Without `count`, the `only: lose-reply` of the options file is for a sweep. For the scenario, add `count`.',
       );
     if (
       options.all &&
@@ -182,7 +184,9 @@ export const drillCommand = defineCommand({
       throw usageError('drill', '--all and --only exclude each other.');
     const only = chooseScenarios({ ...options, only: selections }, context.typed?.options ?? {});
     // The `count` of replab.yaml also has to suit the drills without that scenario.
-    if (isTyped('count') && !only.some(({ scenario }) => scenario === 'lose-reply'))
+    const losesReplies =
+      only.length === 0 || only.some(({ scenario }) => (scenario ?? 'lose-reply') === 'lose-reply');
+    if (isTyped('count') && !losesReplies)
       throw usageError('drill', '--count judges only the scenario lose-reply. Add `--only lose-reply`.');
     const misnamed = report.find((file) => !/\.html?$/i.test(file));
     if (misnamed !== undefined)
@@ -200,13 +204,16 @@ export const drillCommand = defineCommand({
           `--upstream starts no cluster, so it does not work with --${typed}.${isTyped('upstream') ? '' : ' For a cluster, add `--upstream none`.'}`,
         );
       const { hostUpstream } = await import('./program-upstream.ts');
-      return runDrill(await hostUpstream(context, command, { ...values, upstream }), values);
+      return runDrill(await hostUpstream(context, command, { ...values, upstream }), {
+        ...values,
+        syncRule: null,
+      });
     }
 
     const start = shapeCluster(values);
     const host = await (await import('./program-cluster.ts')).hostProgram(context, 'drill', command, start);
     const { hostClusters } = await import('../../programs/drill/cluster-stores.ts');
-    return runDrill(hostClusters(host, options['leave-up']), start);
+    return runDrill(hostClusters(host, options['leave-up']), { ...start, syncRule: findSyncRule(start) });
   },
 });
 
@@ -223,7 +230,7 @@ function dropSweepTraps({ only, count }: Pick<DrillOptions, 'only' | 'count'>): 
   return count === null ? only.filter(({ scenario }) => scenario !== 'lose-reply') : only;
 }
 
-/** A check runs its scenario also beside `only`. But a typed --only overrides the checks of replab.yaml, or it could not repeat one scenario. */
+/** A named check runs its scenario also beside `only`. But a typed --only overrides the checks of replab.yaml, or it could not repeat one scenario. */
 function chooseScenarios(
   options: Pick<DrillOptions, 'only'> & CheckValues & { readonly upstream: string | null },
   { all = [], only = [], check = [] }: Readonly<Record<string, readonly string[]>>,
@@ -233,7 +240,7 @@ function chooseScenarios(
   if (named.size === 0 || options.upstream !== null) return chosen;
 
   const checked = listChecked(
-    (name) => isChecked(options, name) && (only.length === 0 || check.includes(name)),
+    (name) => isNamed(options, name) && (only.length === 0 || check.includes(name)),
   );
   const added = checked.filter((scenario) => !named.has(scenario));
   return [...chosen, ...added.map((scenario) => ({ store: null, scenario }))];
@@ -250,6 +257,20 @@ function parseSelection(item: string, list: string): ScenarioSelection {
   if (closest === null) throw new UsageError(expected);
   const meant = list.split(',').map((one) => (one.trim() === item ? item.replace(rest, closest) : one));
   throw new UsageError(expected, [], meant.join(','));
+}
+
+/** See `DrillOptions.syncRule`. */
+function findSyncRule(options: StartValues): DrillOptions['syncRule'] {
+  const engine = findEngineOf(options.engine);
+  const { descriptor } = engine.modes[mode]!;
+  const preset = descriptor.presets.find(({ name }) => name === options.preset);
+  const given = { ...preset?.settings, ...pickModeOptions(options) };
+  // On Redis, only the clients that send WAIT wait for a follower.
+  if (engine.name === 'redis' || readSettings({ sync: given['sync'] ?? 'none' }).sync.kind === 'none')
+    return null;
+
+  const fallback = descriptor.options.find(({ name }) => name === 'on-sync-lost')?.fallback;
+  return (given['on-sync-lost'] ?? fallback) === 'degrade' ? 'falls-back' : 'enforced';
 }
 
 function shapeCluster<T extends StartValues>(options: T): T {

@@ -51,7 +51,7 @@ export async function hostUpstream(
     upstream: address,
     hideSecrets: createProgramHider(context, program.command, options),
     isChecked: (name) => isChecked(options, name) && !ignored.includes(name),
-    isNamed: (name) => isNamed(options, name),
+    isNamed: (name) => isNamed(options, name) && !ignored.includes(name),
     explainClosedPorts: guard.explainClosedPorts,
     start: (name) => openUpstream(context, name, address, named, guard),
   };
@@ -75,7 +75,7 @@ function requireOneServer({ only = [] }: CommandValues, named: readonly NamedUrl
 
 /** Refuses a typed check that needs a cluster. Returns those of replab.yaml, which also serves drills on a cluster. */
 function dropClusterChecks(context: Context, options: CommandValues): readonly CheckName[] {
-  const checks = listChecked((name) => isChecked(options, name)).map((name) => drillScenarios[name].check!);
+  const checks = listChecked((name) => isNamed(options, name)).map((name) => drillScenarios[name].check!);
   for (const check of checks) {
     const reason = `the check ${check} needs a cluster, and --upstream breaks only connections`;
     if (context.typed?.options['check']?.includes(check) === true)

@@ -4,6 +4,7 @@ import { prefixStore } from '../stores.ts';
 import { drillChecks } from './findings.ts';
 import { upstreamStore, type DrillHost } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';
+import { isCheckedAt } from './plan.ts';
 import { weighScenario, type DrillReport, type ScenarioEntry, type ScenarioRun } from './result.ts';
 import { drillVerdicts } from './verdicts.ts';
 import { drillScenarios, scenarioNames } from './scenarios.ts';
@@ -15,16 +16,18 @@ const waitLabels: readonly string[] = [drillVerdicts.hangs.label, drillVerdicts[
 export class DrillAcceptor {
   readonly #file: AcceptedResults;
   readonly #stores: readonly string[];
-  /** The results of the checks that are off. This drill cannot show that they no longer occur. */
-  readonly #unchecked: readonly string[];
+  /** For each store, the results of the checks that are off. This drill cannot show that they no longer occur. */
+  readonly #unchecked: readonly (readonly string[])[];
 
-  private constructor(file: AcceptedResults, host: DrillHost, { count }: DrillOptions) {
+  private constructor(file: AcceptedResults, host: DrillHost, options: DrillOptions) {
     this.#file = file;
     this.#stores = host.stores;
-    this.#unchecked = [
-      ...drillChecks.flatMap((check) => (host.isChecked(check) ? [] : drillVerdicts[check].label)),
-      ...(count === null ? [drillVerdicts['wrong-count'].label] : []),
-    ];
+    this.#unchecked = host.stores.map((_, at) => [
+      ...drillChecks.flatMap((check) =>
+        isCheckedAt(host, options, check, at) ? [] : drillVerdicts[check].label,
+      ),
+      ...(options.count === null ? [drillVerdicts['wrong-count'].label] : []),
+    ]);
   }
 
   static async open(
@@ -74,8 +77,8 @@ export class DrillAcceptor {
   #listGone(runs: readonly ScenarioRun[]): readonly AcceptedResult[] {
     const present = runs.filter(({ verdict }) => verdict !== 'not-decided').map((run) => this.#toResult(run));
     const wasTried = ({ statement, trap, result }: AcceptedResult): boolean =>
-      !this.#unchecked.includes(result) &&
-      present.some((one) => one.statement === statement && one.trap === trap);
+      present.some((one) => one.statement === statement && one.trap === trap) &&
+      !this.#unchecked[this.#stores.indexOf(trap!)]!.includes(result);
     return this.#file.listGone(present, wasTried, false);
   }
 

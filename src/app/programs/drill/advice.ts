@@ -1,6 +1,7 @@
 /** Chooses the "usual fix" of a failure. Each rule needs evidence. Without any, the advice is empty. */
 import { isSilencing, type AddressConnections } from '../../../model/address.ts';
 import type { WaitingRequest } from '../../../model/query-gate.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { DatabaseWords } from './drilled-database.ts';
 import type { DrillScenario } from './scenarios.ts';
 import { isReadOnlyError } from './verdicts.ts';
@@ -17,10 +18,13 @@ export interface Evidence {
   /** The server has no connection, and has opened none since the database is back. */
   readonly hasStoppedConnecting: boolean;
   readonly waiting: readonly WaitingRequest[];
+  /** The old leader, if the server keeps sending to it while no new probe starts. */
+  readonly retriesAt: NodeId | null;
 }
 
 const fixes = {
   readOnly: 'close a connection that gets a read-only error, or limit its lifetime',
+  retryLoop: 'after a read-only error, close the connection and look for the leader again before you retry',
   script: 'load the script again after NOSCRIPT, because a new leader has an empty script cache',
   loading: 'retry a command for as long as it gets LOADING, because Redis has not run it',
   reconnect: 'drop a broken connection, and keep trying to open a new one',
@@ -51,6 +55,7 @@ export function adviseOnFailure(evidence: Evidence, hangs: boolean): string {
   const { connections, waiting, withinMs, words } = evidence;
   const error = findOwnError(evidence);
   if (isReadOnlyError(error)) return fixes.readOnly;
+  if (evidence.retriesAt !== null && !hasOtherCause(evidence)) return fixes.retryLoop;
   if (hangs && waiting.length > 0) return adviseOnWaits(waiting, words);
   const isSilent = isSilentScenario(evidence);
   if (!isSilent && brokenConnection.test(error)) return fixes.reconnect;

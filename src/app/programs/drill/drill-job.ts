@@ -6,13 +6,14 @@ import {
 } from '../../../cluster/control/errors/errors.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import { runCaptured, type CapturedRun } from '../captured-run.ts';
+import type { DrillCheck } from '../host.ts';
 import type { Series } from '../series.ts';
 import { closedPortsVariable } from '../processes/restricted-spawn.ts';
 import { UserServer } from '../user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
 import type { DrillHost, DrillStores, JobStores } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';
-import { nameTask, type DrillTask } from './plan.ts';
+import { isCheckedAt, nameTask, type DrillTask } from './plan.ts';
 import { Prober } from './prober.ts';
 import type { IdleRate } from './request-rate.ts';
 import type { DrillResult } from './result.ts';
@@ -208,7 +209,8 @@ export class DrillJob {
     const inspecting = host.upstream === undefined ? setting : unrestricted;
     const toRunner = (line: string | null): (() => Promise<CapturedRun>) | null =>
       line === null ? null : () => runCaptured(['/bin/sh', '-c', line], inspecting, timeout ?? verifyMs);
-    const hasCheck = scenario.check !== undefined && host.isChecked(scenario.check);
+    const isChecked = (check: DrillCheck): boolean => isCheckedAt(host, options, check, task.storeIndex);
+    const hasCheck = scenario.check !== undefined && isChecked(scenario.check);
     started.trial = new ScenarioTrial({
       ...stores,
       isSecondStore: task.storeIndex > 0,
@@ -221,7 +223,8 @@ export class DrillJob {
       verify: toRunner(verify),
       count: toRunner(count),
       mayStayUp: options['leave-up'],
-      isChecked: (check) => host.isChecked(check),
+      isChecked,
+      isNamed: (check) => host.isNamed(check),
       idleRate: (this.#idleRates[task.storeIndex] ??= {}),
       isAskedFor: hasCheck || only.some((selection) => selection.scenario === task.scenario),
       progress,

@@ -159,6 +159,20 @@ export class DrilledCluster implements DrilledDatabase {
     return atOldLeader > 0 || sentToOldLeader > this.#before.addressConnections!.sentToOldLeader;
   }
 
+  /** Whether the old leader is a running follower, and has more traffic with clients during `work` than all other nodes together. */
+  async isOldLeaderBusiest(work: () => Promise<void>): Promise<boolean> {
+    const first = await takeSnapshot(this.#cluster);
+    const isRunning = first.nodes.some(({ id, state }) => id === this.leader && state === 'running');
+    // The links of a node also carry the messages of its Sentinel.
+    if (!isRunning || listWriters(first).includes(this.leader) || hasSentinels(first)) return false;
+
+    await work();
+    const last = await takeSnapshot(this.#cluster);
+    const measure = (nodes: readonly NodeId[]): number =>
+      sumClientBytes(last, nodes) - sumClientBytes(first, nodes);
+    return measure([this.leader]) > measure(this.followers);
+  }
+
   async moveAddress(): Promise<void> {
     this.onStep('the address moves');
     await this.#cluster.request('address', { behaviour: 'stale:0s' });
@@ -278,8 +292,7 @@ export class DrilledCluster implements DrilledDatabase {
   /** After replab's own first write, only `connections` still describes the program. */
   async readUse(): Promise<DatabaseUse> {
     const now = await this.#cluster.recentSnapshot();
-    const sumBytes = (snapshot: Snapshot): number =>
-      listClientLinks(snapshot, this.followers).reduce((sum, { bytes }) => sum + bytes, 0);
+    const sumBytes = (snapshot: Snapshot): number => sumClientBytes(snapshot, this.followers);
     const hasGrown = (name: keyof AddressConnections): boolean =>
       now.addressConnections![name]! > this.#before.addressConnections![name]!;
     // A client of several hosts also greets each follower that comes before the leader in its list.
@@ -358,6 +371,10 @@ function listWriters({ health }: Snapshot): readonly NodeId[] {
 
 function listClientLinks({ links }: Snapshot, nodes: readonly NodeId[]): readonly LinkView[] {
   return links.filter(({ from, to }) => from === 'client' && nodes.includes(to));
+}
+
+function sumClientBytes(snapshot: Snapshot, nodes: readonly NodeId[]): number {
+  return listClientLinks(snapshot, nodes).reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 function takeSnapshot(cluster: ClusterConnection): Promise<Snapshot> {

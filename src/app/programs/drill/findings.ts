@@ -1,6 +1,6 @@
 /**
- * What a drill can see beside a recovery. Each finding has a value of `--check`, which makes it a failure. Without the check,
- * it is a note that names the check, and the drill is judged by the recovery alone, as docs/drills-reference.md says.
+ * What a drill can see beside a recovery. Each finding has a value of `--check`, and fails the drill while that check is on.
+ * Otherwise a lost write or a failed read is a note that names the check. `isCheckedAt` in plan.ts says which checks are on.
  */
 import { count } from '../../../lib/text.ts';
 import type { DrillCheck } from '../host.ts';
@@ -18,13 +18,15 @@ export interface FindingFacts {
   readonly surge: RequestSurge | null;
   /** The leader acknowledges a write without a follower. */
   readonly isAsynchronous: boolean;
+  /** A synchronous leader does so too, after `--sync-timeout`. */
+  readonly fallsBack: boolean;
 }
 
 interface Finding {
   readonly sentence: string;
-  /** What the check makes of it: a failure, no decision, or still a note. */
-  readonly weight: 'failure' | 'open' | 'note';
-  readonly fix?: string;
+  /** What the check makes of it: a failure, or no decision. */
+  readonly weight: 'failure' | 'open';
+  readonly fix: string;
   /** Follows the name of the check in a note. The default says that it fails the drill. */
   readonly offer?: string;
 }
@@ -48,8 +50,7 @@ export function applyFindings(
     return finding === null ? [] : [{ ...finding, check }];
   });
   const checked = findings.filter(({ check }) => isChecked(check));
-  const gravest =
-    checked.find(({ weight }) => weight === 'failure') ?? checked.find(({ weight }) => weight === 'open');
+  const gravest = checked.find(({ weight }) => weight === 'failure') ?? checked[0];
 
   const notes: string[] = [];
   for (const { check, sentence, offer = 'makes that a failure' } of findings)
@@ -58,7 +59,7 @@ export function applyFindings(
   notes.push(...(recovery.notes ?? []));
   if (gravest === undefined) return { ...recovery, notes };
 
-  const { check, sentence, weight, fix = '' } = gravest;
+  const { check, sentence, weight, fix } = gravest;
   const open = { verdict: 'not-decided', summary: `not decided: ${sentence}` } as const;
   return {
     ...recovery,
@@ -79,14 +80,20 @@ export function describeLoss(lostWrites: LostWrites): string {
   return `the new leader lacks the writes of at least ${count(probes, 'passed probe')}; replab cannot count them, because ${unknown}`;
 }
 
-function findLoss({ lostWrites, isAsynchronous }: FindingFacts): Finding | null {
+function findLoss({ lostWrites, isAsynchronous, fallsBack }: FindingFacts): Finding | null {
   if (lostWrites === undefined || !hasLoss(lostWrites)) return null;
+  if (fallsBack)
+    return {
+      sentence: `${describeLoss(lostWrites)}; the leader had fallen back to asynchronous replication after --sync-timeout`,
+      weight: 'failure',
+      fix: 'let the leader wait for a follower without a limit: --on-sync-lost block',
+    };
   return {
     sentence: describeLoss(lostWrites),
     weight: 'failure',
     fix: isAsynchronous
       ? 'confirm a write only when a follower has it: --sync 1 (on MySQL and MariaDB with --on-sync-lost block), or on Redis WAIT after each write, with --nodes 3'
-      : 'let no write bypass --sync: use --on-sync-lost block, leave synchronous_commit on, take a cancelled commit as unknown, and on Redis send WAIT after each write',
+      : 'let no write bypass --sync: leave synchronous_commit on, take a cancelled commit as unknown, and on Redis send WAIT after each write; or record the loss with --accept',
   };
 }
 
@@ -109,28 +116,25 @@ function findFailedReads({ failedReads, isAsynchronous }: FindingFacts): Finding
   };
 }
 
+const surgeDoubts: Readonly<Record<NonNullable<RequestSurge['doubt']>, string>> = {
+  backlog: 'it also writes, so this may be a backlog',
+  'unseen-log': 'replab cannot see whether it writes, so this may be a backlog',
+  poller: 'that is slow enough for a poller with a pause',
+  'new-server': 'a new server becomes as busy, so the fault may not be the cause',
+};
+
 function findBusyLoop({ surge }: FindingFacts): Finding | null {
   if (surge === null) return null;
   const rates = `without probes, the server sends ${Math.round(surge.after)} requests per second, and sent ${Math.round(surge.before)} before the fault`;
-  switch (surge.log) {
-    case 'not-watched':
-      return { sentence: rates, weight: 'note', offer: 'tells a busy loop from a backlog' };
-    case 'grows':
-      return {
-        sentence: `${rates}; it also writes, so this may be a backlog`,
-        weight: 'note',
-      };
-    case 'unknown':
-      return {
-        sentence: `${rates}; replab cannot see whether it writes`,
-        weight: 'open',
-        fix: 'look for a loop without a pause; a backlog needs a longer --within',
-      };
-    case 'still':
-      return {
-        sentence: `busy loop: ${rates}`,
-        weight: 'failure',
-        fix: 'replace each broken connection on which a loop waits, such as that of LISTEN, and pause after an error',
-      };
-  }
+  if (surge.doubt !== null)
+    return {
+      sentence: `${rates}; ${surgeDoubts[surge.doubt]}`,
+      weight: 'open',
+      fix: 'look for a loop without a pause; a backlog needs a longer --within, and an intended load --check no-busy-loop',
+    };
+  return {
+    sentence: `busy loop: ${rates}`,
+    weight: 'failure',
+    fix: 'replace each broken connection on which a loop waits, such as that of LISTEN, and pause after an error; or record the loop with --accept',
+  };
 }

@@ -113,7 +113,7 @@ function describeFailure(
   const within = exactDuration(facts.withinMs);
   const hang = (summary: string): ScenarioJudgement => ({
     verdict: 'hangs',
-    summary,
+    summary: summary + describeRetryLoop(facts),
     // A query that hangs has reported nothing, so the last error belongs to another one.
     ...(facts.waiting.length > 0 && !isReadOnlyError(facts.error ?? '') && { errors: [] }),
     fix: adviseOnFailure(facts, true),
@@ -214,15 +214,19 @@ function describeNoRecovery(stillFails: boolean, facts: ScenarioFacts): Scenario
   const remarks = [...(stay === undefined ? listStays(facts) : []), ...(mayWait ? suggestWithin(facts) : [])];
   return {
     verdict: 'never-recovered',
-    summary: `never recovered: ${stay ?? probes}`,
+    summary: `never recovered: ${stay ?? probes}${describeRetryLoop(facts)}`,
     fix: adviseOnFailure(facts, false),
     notes: isDrainingPool(facts) ? [notes.manyTimeouts] : remarks,
   };
 }
 
+function describeRetryLoop({ retriesAt }: ScenarioFacts): string {
+  return retriesAt === null ? '' : `; the server keeps sending to the old leader ${retriesAt}`;
+}
+
 /** Many servers have a timeout of 30 s, as gunicorn and most HTTP clients do. */
-function suggestWithin({ withinMs }: ScenarioFacts): readonly string[] {
-  if (withinMs >= defaultWithinMs) return [];
+function suggestWithin({ withinMs, retriesAt }: ScenarioFacts): readonly string[] {
+  if (withinMs >= defaultWithinMs || retriesAt !== null) return [];
   return [
     `a timeout above ${exactDuration(withinMs)} may still let the server recover; try --within ${defaultWithinMs / 1000}s`,
   ];

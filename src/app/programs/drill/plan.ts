@@ -1,7 +1,8 @@
 /** Chooses the scenarios of a drill for each store. */
 import { findEngine } from '../../../engines/engines.ts';
+import type { DrillCheck } from '../host.ts';
 import { prefixStore, referToStore, type StoreRef } from '../stores.ts';
-import { upstreamStore } from './job-stores.ts';
+import { upstreamStore, type DrillHost } from './job-stores.ts';
 import type { DrillOptions, ScenarioSelection } from './options.ts';
 import { drillScenarios, scenarioNames, type ScenarioName } from './scenarios.ts';
 
@@ -18,24 +19,45 @@ export interface DrillPlan {
   readonly leftOut: readonly ScenarioName[];
 }
 
-/** `checked`: the scenarios that `--check` needs. They count as usual ones. */
+type CheckHost = Pick<DrillHost, 'isChecked' | 'isNamed'>;
+
+/**
+ * Whether a check judges the scenarios of this store. A correct server loses writes under asynchronous replication, so unless
+ * the user names `lost-writes`, it needs an enforced `--sync`. The second store never has one.
+ */
+export function isCheckedAt(
+  host: CheckHost,
+  { syncRule }: Pick<DrillOptions, 'syncRule'>,
+  check: DrillCheck,
+  storeIndex: number,
+): boolean {
+  const applies =
+    check !== 'lost-writes' || host.isNamed(check) || (syncRule === 'enforced' && storeIndex === 0);
+  return applies && host.isChecked(check);
+}
+
+/** The scenario of a check that is on counts as a usual one. */
 export function planDrill(
-  stores: readonly string[],
-  { only, all }: Pick<DrillOptions, 'only' | 'all'>,
-  checked: readonly ScenarioName[] = [],
+  host: CheckHost & Pick<DrillHost, 'stores'>,
+  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'syncRule'>,
 ): DrillPlan {
+  const { stores } = host;
+  const { only, all, count } = options;
+  const hasCheck = ({ scenario, storeIndex }: DrillTask): boolean => {
+    const { check } = drillScenarios[scenario];
+    return check !== undefined && isCheckedAt(host, options, check, storeIndex);
+  };
+
   const candidates = stores
     .flatMap((_, at) => scenarioNames.map((scenario) => ({ ...referToStore(stores, at), scenario })))
     // Lost writes in one store can break the scenarios of the other too.
     .toSorted((a, b) => Number(a.scenario === 'lost-writes') - Number(b.scenario === 'lost-writes'));
   const possible = candidates.filter(
     ({ scenario, storeIndex }) =>
-      !drillScenarios[scenario].isOnRequest && isPossible(scenario, stores[storeIndex]!),
+      (count !== null || !drillScenarios[scenario].needsCount) && isPossible(scenario, stores[storeIndex]!),
   );
   const usual = candidates.filter(
-    (task) =>
-      checked.includes(task.scenario) ||
-      (possible.includes(task) && (all || !drillScenarios[task.scenario].isOptIn)),
+    (task) => hasCheck(task) || (possible.includes(task) && (all || !drillScenarios[task.scenario].isOptIn)),
   );
   if (only.length === 0)
     return {

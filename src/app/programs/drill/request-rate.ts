@@ -6,19 +6,18 @@
  *     busy loop                  1   600 600 600 600 …       stands still
  *     backlog                    0   40 40 40 0 0            grows in each busy second
  *
- * The log of an idle leader may grow too, as by the pings of Redis, so its growth is compared with that before the fault.
- *
- * Without `--check busy-loop`, a short sample has to do, because each drill pays for it.
+ * Each scenario pays for this check, so one quiet second ends it. Only a surge that outlasts `--within` costs a control run:
+ * a new server, without a fault. That shows a poller which starts late, and how the log grows by itself, as by the pings of Redis.
  */
-import { wholeUnits } from '../../../lib/duration.ts';
 import type { HolderParts } from './hold-queries.ts';
+import { describeWait } from './prober.ts';
 
-/** The requests per second while no probe runs. */
+/** A surge that has outlasted `--within`. The numbers are requests per second while no probe runs. */
 export interface RequestSurge {
   readonly before: number;
   readonly after: number;
-  /** What the leader's log has done during a surge that has outlasted `--within`. A short sample leaves it `not-watched`. */
-  readonly log: 'still' | 'grows' | 'unknown' | 'not-watched';
+  /** The innocent explanation that replab cannot rule out, if any. `unseen-log`: it cannot see whether the server writes. */
+  readonly doubt: 'backlog' | 'unseen-log' | 'poller' | 'new-server' | null;
 }
 
 /** The requests per second of the idle server at one store. Each scenario starts the same server, so they can share one sample. */
@@ -34,9 +33,9 @@ interface Second {
   readonly endIndex: number | undefined;
 }
 
-const shortSampleMs = 150;
-const longSampleMs = 1000;
-const baselineSeconds = 5;
+/** Longer than a second, so that it sees each poller which leaves no second quiet. */
+const baselineMs = 1150;
+const controlSeconds = 5;
 /**
  * The growth of the log is compared over spans of these many seconds. The longer one is the period of Sentinel's hello messages:
  * they add 410, 14, 410, 14 … bytes per second to an idle log, but 424 bytes in any two seconds.
@@ -44,77 +43,65 @@ const baselineSeconds = 5;
 const spanSeconds = [1, 2];
 /** A second is busy above this many requests, and above this multiple of the rate before the fault. */
 const busy = { requests: 10, factor: 10 };
-const quietSecondsInRow = 2;
+/** Up to this rate, a loop may have a pause. One without a pause makes hundreds of requests per second. */
+const fastestPoller = 100;
 
 /** No probe may run during its methods. */
 export class RequestRate {
   readonly #parts: HolderParts;
-  readonly #isChecked: boolean;
-  #before = 0;
-  /** The seconds before the fault; only with the check. */
-  #baseline: readonly Second[] = [];
+  readonly #idle: IdleRate;
+  /** The busy seconds after the recovery, if they have outlasted `--within`, and the age of the server at their start. */
+  #surge: { readonly seconds: readonly Second[]; readonly fromMs: number } | null = null;
 
-  constructor(parts: HolderParts, isChecked: boolean) {
+  constructor(parts: HolderParts, idle: IdleRate) {
     this.#parts = parts;
-    this.#isChecked = isChecked;
+    this.#idle = idle;
   }
 
-  async measureBaseline(shared: IdleRate): Promise<void> {
-    if (!this.#isChecked) {
-      // As long as both samples of `findSurge` together, so a poller that shows in both of them also shows in this one.
-      shared.sampled ??= await this.#measure(shortSampleMs + longSampleMs);
-      this.#before = shared.sampled;
-      return;
-    }
-
-    const seconds: Second[] = [];
-    while (seconds.length < baselineSeconds) seconds.push(await this.#measureSecond(seconds.at(-1)));
-    this.#before = seconds.reduce((sum, { rate }) => sum + rate, 0) / baselineSeconds;
-    this.#baseline = seconds;
+  async measureBaseline(): Promise<void> {
+    this.#idle.sampled ??= await this.#measure(baselineMs);
   }
 
-  /** Null if the server is as quiet as before the fault, or becomes so. */
-  async findSurge(): Promise<RequestSurge | null> {
-    if (this.#isChecked) return await this.#watchUntilQuiet();
-    if (!this.#isBusy(await this.#measure(shortSampleMs))) return null;
-    const after = await this.#measure(longSampleMs);
-    return this.#isBusy(after) ? { before: this.#before, after, log: 'not-watched' } : null;
-  }
-
-  async #watchUntilQuiet(): Promise<RequestSurge | null> {
+  /** Call this after the recovery. It ends with the first quiet second, or after `--within`. */
+  async watchUntilQuiet(): Promise<void> {
     const { prober, withinMs, progress } = this.#parts;
-    const beganMs = prober.nowMs;
+    const fromMs = prober.nowMs;
     const seconds: Second[] = [];
-    let [quietSeconds, busySeconds, stillSeconds] = [0, 0, 0];
-
-    while (quietSeconds < quietSecondsInRow) {
-      progress(
-        `waiting for the server to become idle: ${wholeUnits(prober.nowMs - beganMs)} of ${wholeUnits(withinMs)}`,
-      );
+    while (prober.nowMs - fromMs <= withinMs) {
+      progress(describeWait('waiting for the server to become idle', prober.nowMs - fromMs, withinMs));
       const second = await this.#measureSecond(seconds.at(-1));
-      const { rate: after, growth } = second;
+      if (!isBusy(second.rate, this.#idle.sampled!)) return;
       seconds.push(second);
-      quietSeconds = this.#isBusy(after) ? 0 : quietSeconds + 1;
-      if (quietSeconds > 0) continue;
-
-      busySeconds += 1;
-      if (this.#isLogStill(seconds)) stillSeconds += 1;
-      if (prober.nowMs - beganMs <= withinMs) continue;
-      const log = stillSeconds > busySeconds / 2 ? 'still' : 'grows';
-      return { before: this.#before, after, log: growth === null ? 'unknown' : log };
     }
-    return null;
+    this.#surge = { seconds, fromMs };
   }
 
-  #isBusy(rate: number): boolean {
-    return rate > busy.requests && rate > busy.factor * this.#before;
-  }
+  /** Null if the server has become quiet, or merely polls. `isStrict`: a loop counts even if it is slow enough to have a pause. */
+  async judgeSurge(startNewServer: () => Promise<unknown>, isStrict: boolean): Promise<RequestSurge | null> {
+    if (this.#surge === null) return null;
+    const { prober, withinMs, progress } = this.#parts;
+    const { seconds, fromMs } = this.#surge;
 
-  /** Whether, over one of the spans that end with the last of `seconds`, the log has grown at most twice as much as an idle one. */
-  #isLogStill(seconds: readonly Second[]): boolean {
-    return spanSeconds.some(
-      (span) => sumGrowth(seconds.slice(-span)) <= 2 * estimateIdleGrowth(this.#baseline, span),
-    );
+    // The control run is measured at the age at which the first server was found busy.
+    progress('comparing the requests with those of a new server');
+    await startNewServer();
+    await prober.wait(Math.min(fromMs, withinMs));
+    const control: Second[] = [];
+    while (control.length < controlSeconds) control.push(await this.#measureSecond(control.at(-1)));
+
+    const rates = { before: this.#idle.sampled!, after: averageRate(seconds) };
+    const mayPause = rates.after <= fastestPoller;
+    if (!isBusy(rates.after, averageRate(control))) {
+      // The fault may have left data on which each server spins.
+      if (!mayPause) return { ...rates, doubt: 'new-server' };
+      this.#idle.sampled = averageRate(control);
+      return null;
+    }
+
+    if (seconds.at(-1)!.growth === null) return { ...rates, doubt: 'unseen-log' };
+    const still = seconds.filter((_, at) => isLogStill(seconds.slice(0, at + 1), control));
+    if (still.length <= seconds.length / 2) return { ...rates, doubt: 'backlog' };
+    return { ...rates, doubt: mayPause && !isStrict ? 'poller' : null };
   }
 
   /** Continues at the position where `previous` has ended, so that no growth falls between two seconds. */
@@ -134,6 +121,19 @@ export class RequestRate {
     const added = (await database.viewGate()).requests - requests;
     return (added * 1000) / (prober.nowMs - fromMs);
   }
+}
+
+function isBusy(rate: number, usualRate: number): boolean {
+  return rate > busy.requests && rate > busy.factor * usualRate;
+}
+
+function averageRate(seconds: readonly Second[]): number {
+  return seconds.reduce((sum, { rate }) => sum + rate, 0) / seconds.length;
+}
+
+/** Whether, over one of the spans that end with the last of `seconds`, the log has grown at most twice as much as in `control`. */
+function isLogStill(seconds: readonly Second[], control: readonly Second[]): boolean {
+  return spanSeconds.some((span) => sumGrowth(seconds.slice(-span)) <= 2 * estimateIdleGrowth(control, span));
 }
 
 /** The usual growth of the idle log in `span` seconds. The second lowest sample ignores a single checkpoint, and a single late ping. */

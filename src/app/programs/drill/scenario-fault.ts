@@ -29,7 +29,7 @@ export interface FaultParts extends CounterParts {
   readonly scenario: DrillScenario;
   /** The value of `--outage`. */
   readonly outageMs: number | null;
-  /** The user has named the scenario with `--only` or `--check`. False if it is merely one of `--all`. */
+  /** `--only` names the scenario, or its check is on. False if it is merely one of `--all`. */
   readonly isAskedFor: boolean;
 }
 

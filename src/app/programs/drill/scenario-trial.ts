@@ -1,4 +1,5 @@
 import { awaitAll } from '../../../lib/await-all.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import { describeEnd, type CapturedRun } from '../captured-run.ts';
 import type { DrillCheck } from '../host.ts';
 import { findLastError, listLastLines } from '../output.ts';
@@ -26,6 +27,8 @@ const lateExitMs = 500;
 const searchedBytes = 512 * 1024;
 /** A probe that has passed after a longer time has waited for the end of `--outage`, and not for a timeout. */
 const queuedProbeMs = 15_000;
+/** Long enough to see a retry loop with the usual pauses. */
+const retryWatchMs = 2000;
 
 export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
 
@@ -43,6 +46,7 @@ interface TrialParts extends FaultParts {
   readonly mayStayUp: boolean;
   readonly idleRate: IdleRate;
   readonly isChecked: (check: DrillCheck) => boolean;
+  readonly isNamed: (check: DrillCheck) => boolean;
 }
 
 /** Takes one server through one scenario. Its methods throw ScenarioStop. */
@@ -50,7 +54,8 @@ export class ScenarioTrial {
   readonly #checks: ProbeChecks;
   readonly #parts: TrialParts;
   readonly #fault: ScenarioFault;
-  readonly #rate: RequestRate;
+  /** Null without the check `busy-loop`. */
+  readonly #rate: RequestRate | null;
   /** Only for the second store. */
   readonly #usage: StoreUsage | null;
   /** The checks after the verdict break the server on purpose, so the record ends before them. */
@@ -61,7 +66,7 @@ export class ScenarioTrial {
     this.#parts = parts;
     this.#checks = new ProbeChecks(parts);
     this.#usage = parts.isSecondStore ? new StoreUsage({ ...parts, cluster: parts.cluster! }) : null;
-    this.#rate = new RequestRate(parts, parts.isChecked('busy-loop'));
+    this.#rate = parts.isChecked('busy-loop') ? new RequestRate(parts, parts.idleRate) : null;
     this.#fault = new ScenarioFault(parts, this.#checks);
   }
 
@@ -142,7 +147,7 @@ export class ScenarioTrial {
     const { scenario, database, server, prober } = this.#parts;
     await this.#usage?.require();
     // A failover must not lose the tables that the server has made at its start.
-    await awaitAll([database.settle(), this.#rate.measureBaseline(this.#parts.idleRate)]);
+    await awaitAll([database.settle(), this.#rate?.measureBaseline() ?? Promise.resolve()]);
     await this.#verify('before the fault');
     await this.#fault.requireOwnWrite();
     if (scenario.countsTraffic === true) await database.settle();
@@ -179,6 +184,7 @@ export class ScenarioTrial {
     const connections = await database.countConnections();
     const use = await database.readUse();
     const { waiting } = await database.viewGate();
+    const isUnexplained = waiting.length === 0 && !isReadOnlyError(error ?? '');
     const facts = {
       ...this.#parts,
       failed: this.#countFailed(),
@@ -187,6 +193,7 @@ export class ScenarioTrial {
       hasStoppedConnecting:
         !this.#use!.nodes && use.connections === 0 && connections.opened === atReturn.opened,
       waiting,
+      retriesAt: isUnexplained ? await this.#findRetryLoop(outcome) : null,
       heartbeats: fault.countHeartbeats(waiting),
       dropsPackets: database.dropsPackets,
       words: database.words,
@@ -202,15 +209,24 @@ export class ScenarioTrial {
     return { outcome, epoch: position?.epoch, facts };
   }
 
+  /** The old leader, if the server keeps sending to it. A loop that swallows each read-only error shows in nothing else. */
+  async #findRetryLoop({ verdict }: ServerOutcome): Promise<NodeId | null> {
+    const { cluster, prober } = this.#parts;
+    // The address of the followers rightly leads to the old leader.
+    const mayReadThere = this.#use!.followers && !this.#use!.nodes;
+    if (cluster === null || mayReadThere || !['hangs', 'never-recovered'].includes(verdict)) return null;
+    return (await cluster.isOldLeaderBusiest(() => prober.wait(retryWatchMs))) ? cluster.leader : null;
+  }
+
   /** The probes pass again. That counts only if the user's own checks pass too, and if the probe is sound. */
   async #judgeRecovery(
     outcome: ServerOutcome,
     facts: ScenarioFacts,
     before: Baseline,
   ): Promise<ScenarioJudgement> {
-    const { prober, outageMs, isChecked, progress } = this.#parts;
+    const { prober, outageMs, isChecked, isNamed, progress } = this.#parts;
     const sinceFault = prober.probes.slice(before.probes);
-    const surge = await this.#rate.findSurge();
+    await this.#rate?.watchUntilQuiet();
     // A server that has crashed is quiet too.
     const crash = await this.#findCrash();
     if (crash !== null) return describeServerOutcome(crash, facts);
@@ -221,6 +237,8 @@ export class ScenarioTrial {
 
     progress('checking the probe');
     await this.#checks.confirmRecovery(sinceFault, outageMs === null ? Infinity : queuedProbeMs);
+    const startNewServer = (): Promise<unknown> => this.#checks.tryNewServer();
+    const surge = (await this.#rate?.judgeSurge(startNewServer, isNamed('busy-loop'))) ?? null;
     const recovery = describeServerOutcome(outcome, facts);
     const judgement = applyFindings(recovery, this.#listFindingFacts(sinceFault, surge), isChecked);
     if (judgement.verdict === 'recovered' && this.#fault.miss !== null) throw this.#fault.miss;
@@ -238,6 +256,7 @@ export class ScenarioTrial {
       failedReads: scenario.check === 'failed-reads' ? { whileHeld, total: failed.length } : null,
       surge,
       isAsynchronous: cluster?.isAsynchronous ?? true,
+      fallsBack: cluster?.isAsynchronous === false && cluster.syncTimeoutMs > 0,
     };
   }
 

@@ -45,8 +45,8 @@ export interface DrillScenario {
   readonly testsRefusal?: true;
   /** It runs only with `--only`, `--all` or its check, because it tests a choice, such as a query timeout, that a correct server may not make. */
   readonly isOptIn?: true;
-  /** Only `--only` runs it. It is not decided without `--count` or `--verify`, and can cost `--within` for each query. */
-  readonly isOnRequest?: true;
+  /** It cannot judge the server by the probes alone, so it runs only with `--count`, or with `--only`. */
+  readonly needsCount?: true;
   /** It counts the requests or writes of the program, so replab makes none of its own during the fault. */
   readonly countsTraffic?: true;
   /** The fault is so short and harmless that a retry hides it, so no probe may fail. */
@@ -175,7 +175,7 @@ const scenarios = {
     title: 'replies are lost',
     upstreamTitle: 'replies are lost',
     addresses: ['close', 'close'],
-    isOnRequest: true,
+    needsCount: true,
     countsTraffic: true,
     act: (actor) => actor.loseReplies(),
   },

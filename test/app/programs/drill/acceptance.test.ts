@@ -11,7 +11,7 @@ const entry = (scenario: string, result: string, more = 'engine: postgres') =>
 function open(entries: readonly string[], stores = ['postgres']) {
   writeFileSync(accepted, `version: 1\ndrill:\n${entries.join('')}`);
   return DrillAcceptor.open(
-    { stores, hideSecrets: String, isChecked: (check) => check === 'busy-loop' },
+    { stores, hideSecrets: String, isChecked: () => true, isNamed: () => false },
     'app',
     ['probe'],
     {

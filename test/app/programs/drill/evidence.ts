@@ -10,6 +10,7 @@ export const noEvidence: Parameters<typeof describeServerOutcome>[1] = {
   connections: { atOldLeader: 0 },
   hasStoppedConnecting: false,
   waiting: [],
+  retriesAt: null,
   heartbeats: 0,
   failed: 1,
   restarts: null,

@@ -5,8 +5,16 @@ const usual = 'stale-dns vanish crash switchover restart follower-dies follower-
 const on = (store: string, names: string) => names.replaceAll(/\S+/g, `${store}:$&`);
 const both = ['postgres', 'redis'];
 
+const hostOf = (stores: readonly string[], check?: string) => ({
+  stores,
+  isChecked: (name: string) => name !== 'failed-reads' && check !== `no-${name}`,
+  isNamed: (name: string) => check === name,
+});
+const defaults = { only: [], all: false, count: null, syncRule: null };
+
 function plan(stores: readonly string[], all: boolean, ...only: (readonly [string | null, string | null])[]) {
-  const { tasks, leftOut } = planDrill(stores, {
+  const { tasks, leftOut } = planDrill(hostOf(stores), {
+    ...defaults,
     all,
     only: only.map(([store, scenario]) => ({ store, scenario })),
   });
@@ -51,7 +59,14 @@ test('--upstream gets only the scenarios that break connections', () => {
   expect(plan(['upstream'], false)).toEqual(['vanish crash switchover', 'freeze']);
 });
 
-test('a check adds its scenario to the usual ones', () => {
-  const { tasks, leftOut } = planDrill(['postgres'], { only: [], all: false }, ['lost-writes']);
-  expect([tasks.at(-1)!.scenario, leftOut]).toEqual(['lost-writes', ['freeze']]);
+test.for([
+  ['a named check', hostOf(both, 'lost-writes'), {}, 'postgres:lost-writes redis:lost-writes'],
+  ['--sync, only on the main store', hostOf(both), { syncRule: 'enforced' }, 'postgres:lost-writes'],
+  ['--sync without its check', hostOf(both, 'no-lost-writes'), { syncRule: 'enforced' }, ''],
+  ['a --sync that falls back', hostOf(['mysql']), { syncRule: 'falls-back' }, ''],
+  ['--count', hostOf(['upstream']), { count: 'rows' }, 'lose-reply'],
+] as const)('the scenarios that are added by %s', ([, host, options, added]) => {
+  const { tasks } = planDrill(host, { ...defaults, ...options });
+  const others = tasks.filter(({ scenario }) => !usual.includes(scenario));
+  expect(others.map(nameTask).join(' ')).toBe(added);
 });

@@ -183,7 +183,7 @@ describe('the course', () => {
   ])('of %s has the steps of the fault', async ([, options, last]) => {
     const { course, endMs } = await judge(options);
     expect(course!.steps.map(({ text }) => text)).toEqual(['switchover', 'the clock starts', ...last]);
-    expect(endMs - course!.steps[0]!.atMs).toBeLessThan(last.length > 0 ? 1300 : 4000);
+    expect(endMs - course!.steps[0]!.atMs).toBeLessThan(last.length > 0 ? 1300 : 5000);
   });
 
   test('ends before the checks that break the server on purpose', async () => {
@@ -496,37 +496,48 @@ describe('--restart', () => {
 });
 
 describe('a busy loop', () => {
-  /** From the fault on, the server sends 100 requests per second for this time. */
-  const spins = (forMs: number, writes: boolean) => async (stage: Stage) => {
-    for (const endMs = nowMs() + forMs; nowMs() < endMs && stage.server.isUp; await elapse(10)) {
-      stage.cluster.gate.requests += 1;
-      if (writes) stage.cluster.position.index += 1;
-    }
+  /** The server sends requests for this time, or until it is stopped. */
+  const spins =
+    (forMs: number, writes: boolean, perSecond = 500) =>
+    async ({ server, cluster }: Stage) => {
+      const [endMs, { starts }] = [nowMs() + forMs, server];
+      for (; nowMs() < endMs && server.isUp && server.starts === starts; await elapse(20)) {
+        cluster.gate.requests += perSecond / 50;
+        if (writes) cluster.position.index += 2;
+      }
+    };
+  /** Each server begins its loop this long after its first probe, with or without a fault. */
+  const startsLate = (delayMs: number, perSecond: number): Probe => {
+    let starts = 0;
+    return (stage) => {
+      if (stage.server.starts > starts) after(delayMs, () => spins(Infinity, false, perSecond)(stage));
+      starts = stage.server.starts;
+      return request(stage);
+    };
   };
-  const checks = ['busy-loop'];
-  const rates = 'without probes, the server sends 100 requests per second, and sent 0 before the fault';
+  const passes = { verdict: 'recovered', notes: [] };
+  const isOpen = (reason: string) => ({ verdict: 'not-decided', summary: expect.stringContaining(reason) });
 
   test.for<[string, TrialOptions, object]>([
-    ['fails with the check', { checks, atFault: spins(Infinity, false) }, { summary: `busy loop: ${rates}` }],
     [
-      'is a note without the check',
+      'fails',
       { atFault: spins(Infinity, false) },
-      { verdict: 'recovered', notes: [`${rates}; --check busy-loop tells a busy loop from a backlog`] },
+      {
+        summary:
+          'busy loop: without probes, the server sends 500 requests per second, and sent 0 before the fault',
+      },
     ],
+    ['is none if it ends in time', { atFault: spins(6000, false) }, passes],
+    ['may be a backlog if the log grows', { atFault: spins(Infinity, true) }, isOpen('it also writes')],
+    ['may be a poller if it is slow', { atFault: spins(Infinity, false, 50) }, isOpen('a poller')],
     [
-      'is none if it ends in time',
-      { checks, atFault: spins(6000, false) },
-      { verdict: 'recovered', notes: [] },
-    ],
-    [
-      'may be a backlog if the log grows',
-      { checks, atFault: spins(Infinity, true) },
-      { verdict: 'recovered', notes: [expect.stringContaining('may be a backlog')] },
+      'fails even then if the user names the check',
+      { checks: ['busy-loop'], atFault: spins(Infinity, false, 50) },
+      { verdict: 'busy-loop' },
     ],
     [
       'fails although the log has a heartbeat',
       {
-        checks,
         atFault: spins(Infinity, false),
         cluster: { readPosition: async () => ({ epoch: '1@n1', index: Math.floor(nowMs() / 10) }) },
       },
@@ -534,17 +545,16 @@ describe('a busy loop', () => {
     ],
     [
       'is not decided without the log',
-      { checks, atFault: spins(Infinity, false), cluster: { readPosition: async () => null } },
-      { verdict: 'not-decided' },
+      { atFault: spins(Infinity, false), cluster: { readPosition: async () => null } },
+      isOpen('cannot see whether it writes'),
     ],
+    ['is none if the server was as busy before', { probe: startsLate(0, 500) }, { ...passes, starts: 1 }],
     [
-      'is none if the server was as busy before',
-      {
-        checks,
-        probe: (stage, { number }) => (number === 1 && void spins(Infinity, false)(stage), request(stage)),
-      },
-      { verdict: 'recovered', notes: [] },
+      'is none if each server starts a poller late',
+      { probe: startsLate(3000, 50) },
+      { ...passes, starts: 2 },
     ],
+    ['is not decided if a new server spins too', { probe: startsLate(3000, 500) }, isOpen('a new server')],
   ])('%s', async ([, options, expected]) => {
     expect(await judge(options)).toMatchObject(expected);
   });
@@ -554,32 +564,45 @@ describe('a busy loop', () => {
 
   test.for([
     ['a loop that only reads', false, 'busy-loop'],
-    ['a backlog', true, 'recovered'],
+    ['a backlog', true, 'not-decided'],
   ] as const)("Sentinel's bursts in the log do not change the verdict on %s", async ([, writes, verdict]) => {
     for (const aheadMs of offsets) {
       const probe: Probe = (stage, { number }) => {
         const { position } = stage.cluster;
-        if (number === 1) void repeat(stage, aheadMs, 2000, () => (position.index += 120));
+        if (number === 1) void repeat(aheadMs, 2000, () => (position.index += 120));
         return request(stage);
       };
-      expect(await judge({ checks, probe, atFault: spins(Infinity, writes) })).toMatchObject({ verdict });
+      expect(await judge({ probe, atFault: spins(Infinity, writes) })).toMatchObject({ verdict });
     }
   });
 
-  test('a server that polls in bursts all the time gets no note', async () => {
-    for (const aheadMs of offsets) {
-      const probe: Probe = (stage, { number }) => {
-        if (number === 1) void repeat(stage, aheadMs % 300, 300, () => (stage.cluster.gate.requests += 12));
-        return request(stage);
-      };
-      expect(await judge({ probe })).toMatchObject({ verdict: 'recovered', notes: [] });
-    }
-  });
+  test.for([300, 1100, 2000])(
+    'a poller that sends a burst every %i ms needs no control run',
+    async (periodMs) => {
+      for (const aheadMs of offsets) {
+        const probe: Probe = (stage, { number }) => {
+          if (number === 1)
+            void repeat(aheadMs % periodMs, periodMs, () => (stage.cluster.gate.requests += 200));
+          return request(stage);
+        };
+        expect(await judge({ probe })).toMatchObject({ ...passes, starts: 1 });
+      }
+    },
+  );
 
-  /** Runs `work` once in each period while the server is up. The first period is shorter by `aheadMs`. */
-  async function repeat({ server }: Stage, aheadMs: number, periodMs: number, work: () => unknown) {
-    for (await elapse(periodMs - aheadMs); server.isUp; await elapse(periodMs)) work();
+  /** Runs `work` once in each period of the first minute. The first period is shorter by `aheadMs`. */
+  async function repeat(aheadMs: number, periodMs: number, work: () => unknown) {
+    for (await elapse(periodMs - aheadMs); nowMs() < 60_000; await elapse(periodMs)) work();
   }
+});
+
+test('a retry loop at the old leader is named, and gets no advice to wait longer', async () => {
+  expect(await judge({ probe: hangs, cluster: { isOldLeaderBusiest: async () => true } })).toMatchObject({
+    verdict: 'hangs',
+    summary: expect.stringMatching(/; the server keeps sending to the old leader n1$/),
+    fix: expect.stringContaining('look for the leader again'),
+    notes: [],
+  });
 });
 
 describe('--check failed-reads', () => {

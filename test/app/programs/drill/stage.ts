@@ -58,6 +58,7 @@ export interface Stage extends Omit<FaultParts, 'cluster' | 'otherStore' | 'serv
   readonly otherStore: FakeCluster | undefined;
   readonly server: FakeServer;
   readonly isChecked: (check: string) => boolean;
+  readonly isNamed: (check: string) => boolean;
   readonly lines: readonly string[];
 }
 
@@ -81,7 +82,8 @@ function buildStage({ probe = request, scenario = 'switchover', store, ...option
     outageMs: options.outageMs ?? null,
     count: null,
     isAskedFor: options.isAskedFor ?? false,
-    isChecked: (check) => options.checks?.includes(check) ?? false,
+    isChecked: (check) => check === 'busy-loop' || stage.isNamed(check),
+    isNamed: (check) => options.checks?.includes(check) ?? false,
     lines,
     progress: (line) => void lines.push(line),
   };
@@ -320,6 +322,7 @@ class FakeCluster {
   settle = async () => void this.calls.push('settle');
   requireReadOnly = async (node: string) => void this.calls.push(`write at ${node}`);
   isOldLeaderVisited = async () => this.isVisited;
+  isOldLeaderBusiest = async () => false;
   hasSameLeader = async () => this.writer === this.leader;
   setGate = async (rule: GateRule) => this.gate.set(rule);
   viewGate = async () =>
