@@ -345,7 +345,7 @@ test.for([
   ['--sync 1', true],
   ['--preset consensus', true],
   ['--sync 0', false],
-  ['--sync 1 --on-sync-lost degrade', false],
+  ['--sync 1 --on-sync-lost degrade', true],
 ] as const)(
   'with %s, lost-writes is a default scenario: %s',
   { tags: 'full' },

@@ -61,7 +61,7 @@ export const drillCommand = defineCommand({
     'For each scenario, replab starts your server, breaks the database, and runs the probe repeatedly. The usual results are: recovered, crashed, hangs, or never recovered.',
     'The probe is one request that makes the server write. It has to fail if that write fails, and must have no timeout, unless it waits for a queue worker. Each probe gets a new number in REPLAB_PROBE, and a UUID in REPLAB_PROBE_ID. The server and the probe get PORT and the environment variables of `replab run`.',
     '--upstream takes a URL or HOST:PORT on this machine, or the name of a variable that has it; `none` overrides replab.yaml. It works with any database, but that never fails over: see `replab help drill-upstream`.',
-    '--count adds the scenario lose-reply. --sync adds lost-writes, unless it can fall back to asynchronous replication, or the engine is Redis.',
+    '--count adds the scenario lose-reply. --sync adds lost-writes, except on Redis.',
     'Exit 0: the server recovered each time. Exit 1: it did not, it ended in a busy loop, it lost writes in spite of --sync, --verify, --count or a --check failed, or a request failed in `loading`. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
   ],
   args: {
@@ -206,14 +206,17 @@ export const drillCommand = defineCommand({
       const { hostUpstream } = await import('./program-upstream.ts');
       return runDrill(await hostUpstream(context, command, { ...values, upstream }), {
         ...values,
-        syncRule: null,
+        isSynchronous: false,
       });
     }
 
     const start = shapeCluster(values);
     const host = await (await import('./program-cluster.ts')).hostProgram(context, 'drill', command, start);
     const { hostClusters } = await import('../../programs/drill/cluster-stores.ts');
-    return runDrill(hostClusters(host, options['leave-up']), { ...start, syncRule: findSyncRule(start) });
+    return runDrill(hostClusters(host, options['leave-up']), {
+      ...start,
+      isSynchronous: isSynchronous(start),
+    });
   },
 });
 
@@ -259,18 +262,15 @@ function parseSelection(item: string, list: string): ScenarioSelection {
   throw new UsageError(expected, [], meant.join(','));
 }
 
-/** See `DrillOptions.syncRule`. */
-function findSyncRule(options: StartValues): DrillOptions['syncRule'] {
+/** See `DrillOptions.isSynchronous`. */
+function isSynchronous(options: StartValues): boolean {
   const engine = findEngineOf(options.engine);
-  const { descriptor } = engine.modes[mode]!;
-  const preset = descriptor.presets.find(({ name }) => name === options.preset);
-  const given = { ...preset?.settings, ...pickModeOptions(options) };
   // On Redis, only the clients that send WAIT wait for a follower.
-  if (engine.name === 'redis' || readSettings({ sync: given['sync'] ?? 'none' }).sync.kind === 'none')
-    return null;
+  if (engine.name === 'redis') return false;
 
-  const fallback = descriptor.options.find(({ name }) => name === 'on-sync-lost')?.fallback;
-  return (given['on-sync-lost'] ?? fallback) === 'degrade' ? 'falls-back' : 'enforced';
+  const preset = engine.modes[mode]!.descriptor.presets.find(({ name }) => name === options.preset);
+  const { sync = 'none' } = { ...preset?.settings, ...pickModeOptions(options) };
+  return readSettings({ sync }).sync.kind !== 'none';
 }
 
 function shapeCluster<T extends StartValues>(options: T): T {

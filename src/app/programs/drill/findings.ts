@@ -86,7 +86,7 @@ function findLoss({ lostWrites, isAsynchronous, fallsBack }: FindingFacts): Find
     return {
       sentence: `${describeLoss(lostWrites)}; the leader had fallen back to asynchronous replication after --sync-timeout`,
       weight: 'failure',
-      fix: 'let the leader wait for a follower without a limit: --on-sync-lost block',
+      fix: 'let the leader wait for a follower without a limit: --on-sync-lost block; or record the loss with --accept',
     };
   return {
     sentence: describeLoss(lostWrites),

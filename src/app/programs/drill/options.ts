@@ -17,9 +17,6 @@ export interface DrillOptions extends SeriesOptions {
   readonly outage: number | null;
   readonly verify: string | null;
   readonly count: string | null;
-  /**
-   * What `--sync` does on the main store. `enforced`: the leader acknowledges no write without a follower. `falls-back`: it
-   * does so after `--sync-timeout`. Null without `--sync`, and if each client chooses whether it waits.
-   */
-  readonly syncRule: 'enforced' | 'falls-back' | null;
+  /** `--sync` makes the leader of the main store wait for a follower. False if each client chooses whether it waits. */
+  readonly isSynchronous: boolean;
 }

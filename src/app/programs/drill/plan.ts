@@ -23,23 +23,22 @@ type CheckHost = Pick<DrillHost, 'isChecked' | 'isNamed'>;
 
 /**
  * Whether a check judges the scenarios of this store. A correct server loses writes under asynchronous replication, so unless
- * the user names `lost-writes`, it needs an enforced `--sync`. The second store never has one.
+ * the user names `lost-writes`, it needs `--sync`, which applies only to the main store.
  */
 export function isCheckedAt(
   host: CheckHost,
-  { syncRule }: Pick<DrillOptions, 'syncRule'>,
+  { isSynchronous }: Pick<DrillOptions, 'isSynchronous'>,
   check: DrillCheck,
   storeIndex: number,
 ): boolean {
-  const applies =
-    check !== 'lost-writes' || host.isNamed(check) || (syncRule === 'enforced' && storeIndex === 0);
+  const applies = check !== 'lost-writes' || host.isNamed(check) || (isSynchronous && storeIndex === 0);
   return applies && host.isChecked(check);
 }
 
 /** The scenario of a check that is on counts as a usual one. */
 export function planDrill(
   host: CheckHost & Pick<DrillHost, 'stores'>,
-  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'syncRule'>,
+  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'isSynchronous'>,
 ): DrillPlan {
   const { stores } = host;
   const { only, all, count } = options;

@@ -48,8 +48,6 @@ const upstreamLimits =
   "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested.";
 const writeLimit = 'replab also cannot see whether the probe writes.';
 const retryLimit = 'To find a retry that writes twice, run the scenario lose-reply, which --count adds.';
-const fallbackLimit =
-  'This --sync falls back to asynchronous replication after --sync-timeout, so a failover can lose writes. With --on-sync-lost block, the drill checks that it loses none.';
 
 /**
  * Plans the scenarios, lets `Driller` run them, and builds the report. `host.command` is the probe, and `options.serve`
@@ -137,15 +135,14 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
 
 /** On a cluster, a user who has chosen the scenarios needs no reminder of the others. */
 function listLimits(
-  host: DrillHost,
-  { only, count, syncRule }: DrillOptions,
+  { upstream }: DrillHost,
+  { only, count }: DrillOptions,
   scenarios: readonly ScenarioName[],
 ): readonly string[] {
   const ofRetries = scenarios.includes('lose-reply') ? [] : [retryLimit];
   const seesWrites = count !== null && scenarios.includes('lose-reply');
-  if (host.upstream !== undefined) return [upstreamLimits, ...(seesWrites ? [] : [writeLimit]), ...ofRetries];
-  const ofLosses = syncRule === 'falls-back' && !host.isNamed('lost-writes') ? [fallbackLimit] : [];
-  return only.length === 0 ? [...ofRetries, ...ofLosses] : [];
+  if (upstream !== undefined) return [upstreamLimits, ...(seesWrites ? [] : [writeLimit]), ...ofRetries];
+  return only.length === 0 ? ofRetries : [];
 }
 
 /** Adds `again`, the command line that repeats only this run. With `--upstream`, the scenario also has another title. */

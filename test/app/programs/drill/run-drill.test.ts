@@ -23,7 +23,7 @@ const usualOptions = {
   accept: false,
   accepted: 'none',
   report: [],
-  ...Object.fromEntries(['port', 'setup', 'junit', 'with', 'count', 'syncRule'].map((name) => [name, null])),
+  ...Object.fromEntries(['port', 'setup', 'junit', 'with', 'count'].map((name) => [name, null])),
 };
 
 interface Setting {
@@ -125,11 +125,6 @@ test('a drill reports each scenario with the command that repeats it', async () 
 test.for([
   ['the default scenarios', { only: [] }, expect.stringContaining('lose-reply, which --count adds')],
   ['those with --count', { only: [], count: 'rows' }, undefined],
-  [
-    'a --sync that falls back',
-    { only: [], syncRule: 'falls-back' },
-    expect.stringContaining('--on-sync-lost block'),
-  ],
   ['a chosen scenario', {}, undefined],
 ] as const)('after %s, "not tested" names what else a drill can try', async ([, options, notTested]) => {
   expect((await drill('crash', { options })).notTested).toEqual(notTested);
