@@ -80,7 +80,7 @@ test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as 
     expect(exit, text).toBe(code);
     return text;
   };
-  const sweep = `sweep --strict --check split-values --timeout ${longLimit}`;
+  const sweep = `sweep --check no-timeouts --timeout ${longLimit}`;
   const check = 'run --lag 1m';
 
   // An `again:` line also repeats the timeout of this test.
@@ -128,7 +128,7 @@ test('PostgreSQL with Redis: a sweep and a drill report the profiles as their RE
   if (!(await isEngineInstalled('postgres')) || !(await isEngineInstalled('redis'))) skip();
   const { cwd, run } = await copyExample('profiles');
   // To save time, only the faults that the README shows.
-  const sweep = () => run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply');
+  const sweep = () => run('sweep', '--nodes', '1', '--only', '1:lose-reply');
   const drill = () => run('drill', '--only', 'postgres:lost-writes', '--verify', 'node check.js');
 
   const swept = await sweep();

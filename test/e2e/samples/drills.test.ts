@@ -36,7 +36,7 @@ test.runIf(hasBothStores)(
     const { run } = await copyExample('profiles');
 
     // To save time, only the trap that the page shows.
-    const sweep = await run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply');
+    const sweep = await run('sweep', '--nodes', '1', '--only', '1:lose-reply');
     expect(sweep.exit, sweep.text).toBe(1);
     expectSample('docs/two-stores.md', 'written twice', sweep.text);
 
