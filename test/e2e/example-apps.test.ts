@@ -83,15 +83,15 @@ test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as 
   const sweep = `sweep --check no-timeouts --timeout ${longLimit}`;
   const check = 'run --lag 1m';
 
-  // An `again:` line also repeats the timeout of this test.
-  const findings = (await outputOf(sweep, 1)).replaceAll(` --timeout ${longLimit}`, '');
+  // An `again:` line also repeats the options of this test.
+  const findings = (await outputOf(sweep, 1)).replaceAll(/ --(?:timeout|check) \S+/g, '');
   // The program reads its total from a replica, which can lag on a busy machine.
   expectSample('docs/sweeps.md', 'write absent', findings, [uuid, /(?<=paid )\d+/g]);
   expectSample('docs/stale-reads.md', '1 stale of 2', await outputOf(check, 1), [uuid]);
   expectSample('docs/traps.md', 'AssertionError', await outputOf('run -- python3 -m pytest -q', 1), [uuid]);
 
   await execa('git', ['apply', 'fix.patch'], { cwd });
-  expectSample('docs/sweeps.md', 'stopped halfway', await outputOf(sweep, 2));
+  expectSample('docs/sweeps.md', '4 passed', await outputOf(sweep, 0));
   expectSample('docs/stale-reads.md', 'no stale read', await outputOf(check, 0));
   expect(await run('run', '--', 'python3', '-m', 'pytest')).toMatchObject({ exit: 0 });
 });
