@@ -33,7 +33,7 @@ export interface UnseenWrite extends Pick<Commit, 'statement' | 'tables'> {
   readonly times: number;
 }
 
-/** The result of `run --check stale-reads`. */
+/** The result of the check `stale-reads`. */
 export interface ReadReport {
   /** The program's acknowledged commits. */
   readonly commits: number;

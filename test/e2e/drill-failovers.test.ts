@@ -112,7 +112,7 @@ describe.runIf(hasClients())('a drill', () => {
 
   test.for([
     ['', 1, /^the new leader lacks \d+ acknowledged writes$/],
-    [' --sync 1 --on-sync-lost degrade --sync-timeout 4s', 1, /^the new leader lacks.*had fallen back/],
+    [' --sync 1 --on-sync-lost degrade --sync-timeout 4s', 1, /^the new leader lacks.*falls back/],
   ] as const)('--check lost-writes%s exits with %i', { tags: 'full' }, async ([flags, exit, summary]) => {
     expect(await drill(serveLine(increment), `--only switchover --check lost-writes${flags}`)).toMatchObject({
       exit,

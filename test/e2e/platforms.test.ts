@@ -102,7 +102,7 @@ describe.runIf(isLinux())('on a simulated macOS', () => {
     const { ok, run } = macShell();
     const increment = `${redisCli} incr n`;
     expect(await ok('run --nodes 1 -- sh -c', increment)).toBe('1\n');
-    const swept = await run('sweep --nodes 1 -- sh -c', `${increment} || ${increment}`);
+    const swept = await run('sweep --nodes 1 --hold 500ms -- sh -c', `${increment} || ${increment}`);
     expect(swept).toMatchObject({ exit: 1, stdout: expect.stringContaining('twice') });
     expect(await ok('drill --only crash --serve', 'node server.mjs', '--', 'sh', 'probe.sh')).toContain(
       '1 recovered',

@@ -15,6 +15,7 @@ const serve = (command: string, server: string, ...flags: string[]) => [
   '1',
   '--serve',
   server,
+  ...(command === 'sweep' ? ['--check', 'no-timeouts'] : []),
   ...flags,
   '--',
   'sh',
@@ -135,7 +136,7 @@ describe.skipIf(!hasClients())('--serve', () => {
   });
 
   test('a server that ends at the error has crashed, although the test passes after a lost reply', async () => {
-    const words = serve('sweep', serveLine(`${redisCli} set a 1 || kill -9 $PPID`), '--strict');
+    const words = serve('sweep', serveLine(`${redisCli} set a 1 || kill -9 $PPID`));
     const { document, stdout } = await own.say(
       words.toSpliced(-1, 1, `${sendRequest}; [ "$(${redisCli} get a)" = 1 ]`),
     );

@@ -32,7 +32,7 @@ const schema = `
   create table p (v int, n int) partition by list (v);
   create table p_rest partition of p default; insert into p values (1, 0);`;
 
-// The sweeps run without --strict, because only then does the result tell a warning from other doubts.
+// The sweeps run with --no-strict, because only then does the result tell a warning from other doubts.
 test.for<
   [engine: keyof typeof engines, name: string, script: string, trap: string, results: string, exit: number]
 >([
@@ -305,7 +305,6 @@ test.for<
   skip(!isInstalled);
   const init = join(tempDir(), 'schema.sql');
   writeFileSync(init, schema);
-  // With --no-strict, the exit code also shows which results are mere doubts.
   const flags = ['--no-strict', '--nodes', '1', '--engine', engine, '--only', trap];
   if (engine === 'postgres') flags.push('--init', init);
   const program = `set -e; q() { ${client} "$@"; }; ${helpers}; ${script}`;

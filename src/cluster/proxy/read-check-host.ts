@@ -1,5 +1,5 @@
 /**
- * The supervisor's handle on `run --check stale-reads`, which runs in the proxy's thread. The proxy reports a read at a
+ * The supervisor's handle on the check `stale-reads`, which runs in the proxy's thread. The proxy reports a read at a
  * replica that may have missed a write as a suspect. The supervisor repeats it at the leader, and sends back the comparison.
  */
 import type { Worker } from 'node:worker_threads';

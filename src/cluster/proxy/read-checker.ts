@@ -1,5 +1,5 @@
 /**
- * The proxy's side of `run --check stale-reads`. For example, a program inserts an order at the leader, and then reads the
+ * The proxy's side of the check `stale-reads`. For example, a program inserts an order at the leader, and then reads the
  * orders at a replica that lacks that commit. The read is a suspect. Its reply waits until the supervisor, which knows the
  * leader and its login, has repeated the read there and calls `settle` with the comparison.
  */

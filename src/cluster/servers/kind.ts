@@ -114,7 +114,7 @@ export interface EngineMode {
   findMisfit?(installation: Installation, options: ModeOptions): string | null;
   /** True if the log lacks changes of the schema, so that nodes which have caught up may still lack a table. */
   omitsSchema?(options: ModeOptions): boolean;
-  /** True if its servers have `repeatRead` with these options. `run --check stale-reads` needs that. */
+  /** True if its servers have `repeatRead` with these options. The check `stale-reads` needs that. */
   repeatsReads?(options: ModeOptions): boolean;
   /** Why the options cannot give `--durability full`, in a sentence; null if they can. */
   whyNotDurable?(options: ModeOptions): string | null;

@@ -1,5 +1,5 @@
 /**
- * The supervisor's part of `run --check stale-reads`. The proxy reports a read at a replica that may have missed a write as a
+ * The supervisor's part of the check `stale-reads`. The proxy reports a read at a replica that may have missed a write as a
  * suspect. This file repeats that read at the leader, which compares the rows, and returns the result to the proxy.
  */
 import { messageOf } from '../../lib/text.ts';

@@ -1,5 +1,5 @@
 /**
- * The leader's part of `--check stale-reads` on MariaDB and MySQL. A read at a replica is *suspect* if the replica may have
+ * The leader's part of the check `stale-reads` on MariaDB and MySQL. A read at a replica is *suspect* if the replica may have
  * lacked a write. This repeats such a read at the leader, and compares the rows: if the replica gave a balance of 10 and the
  * leader gives 20, the result is `differs`. It is `unknown`, with a reason, if the read cannot be repeated safely, or if it
  * may differ for another cause, as with RAND().

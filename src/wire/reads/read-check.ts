@@ -1,5 +1,5 @@
 /**
- * Judges the reads of the user's program at replicas, for `run --check stale-reads`.
+ * Judges the reads of the user's program at replicas, for the check `stale-reads`.
  *
  * A read is *suspect* if its replica lacked an acknowledged write of the program to one of its tables. The leader then
  * repeats the read, and the read is stale if the leader returns other rows. Either test alone gives many false alarms.

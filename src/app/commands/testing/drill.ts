@@ -206,7 +206,7 @@ export const drillCommand = defineCommand({
       const { hostUpstream } = await import('./program-upstream.ts');
       return runDrill(await hostUpstream(context, command, { ...values, upstream }), {
         ...values,
-        isSynchronous: false,
+        promisesNoLoss: false,
       });
     }
 
@@ -215,7 +215,7 @@ export const drillCommand = defineCommand({
     const { hostClusters } = await import('../../programs/drill/cluster-stores.ts');
     return runDrill(hostClusters(host, options['leave-up']), {
       ...start,
-      isSynchronous: isSynchronous(start),
+      promisesNoLoss: promisesNoLoss(start),
     });
   },
 });
@@ -262,8 +262,8 @@ function parseSelection(item: string, list: string): ScenarioSelection {
   throw new UsageError(expected, [], meant.join(','));
 }
 
-/** See `DrillOptions.isSynchronous`. */
-function isSynchronous(options: StartValues): boolean {
+/** See `DrillOptions.promisesNoLoss`. */
+function promisesNoLoss(options: StartValues): boolean {
   const engine = findEngineOf(options.engine);
   // On Redis, only the clients that send WAIT wait for a follower.
   if (engine.name === 'redis') return false;

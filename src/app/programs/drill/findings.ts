@@ -84,7 +84,7 @@ function findLoss({ lostWrites, isAsynchronous, fallsBack }: FindingFacts): Find
   if (lostWrites === undefined || !hasLoss(lostWrites)) return null;
   if (fallsBack)
     return {
-      sentence: `${describeLoss(lostWrites)}; the leader had fallen back to asynchronous replication after --sync-timeout`,
+      sentence: `${describeLoss(lostWrites)}; this cluster falls back to asynchronous replication after --sync-timeout`,
       weight: 'failure',
       fix: 'let the leader wait for a follower without a limit: --on-sync-lost block; or record the loss with --accept',
     };

@@ -17,6 +17,6 @@ export interface DrillOptions extends SeriesOptions {
   readonly outage: number | null;
   readonly verify: string | null;
   readonly count: string | null;
-  /** `--sync` makes the leader of the main store wait for a follower. False if each client chooses whether it waits. */
-  readonly isSynchronous: boolean;
+  /** The main store has `--sync`, so a failover should lose nothing. False if each client chooses whether it waits for a follower. */
+  readonly promisesNoLoss: boolean;
 }

@@ -27,18 +27,18 @@ type CheckHost = Pick<DrillHost, 'isChecked' | 'isNamed'>;
  */
 export function isCheckedAt(
   host: CheckHost,
-  { isSynchronous }: Pick<DrillOptions, 'isSynchronous'>,
+  { promisesNoLoss }: Pick<DrillOptions, 'promisesNoLoss'>,
   check: DrillCheck,
   storeIndex: number,
 ): boolean {
-  const applies = check !== 'lost-writes' || host.isNamed(check) || (isSynchronous && storeIndex === 0);
+  const applies = check !== 'lost-writes' || host.isNamed(check) || (promisesNoLoss && storeIndex === 0);
   return applies && host.isChecked(check);
 }
 
 /** The scenario of a check that is on counts as a usual one. */
 export function planDrill(
   host: CheckHost & Pick<DrillHost, 'stores'>,
-  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'isSynchronous'>,
+  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'promisesNoLoss'>,
 ): DrillPlan {
   const { stores } = host;
   const { only, all, count } = options;

@@ -76,8 +76,11 @@ export class RequestRate {
     this.#surge = { seconds, fromMs };
   }
 
-  /** Null if the server has become quiet, or merely polls. `isStrict`: a loop counts even if it is slow enough to have a pause. */
-  async judgeSurge(startNewServer: () => Promise<unknown>, isStrict: boolean): Promise<RequestSurge | null> {
+  /** Null if the server has become quiet, or merely polls. `isCheckNamed`: a loop counts even if it is slow enough to have a pause. */
+  async judgeSurge(
+    startNewServer: () => Promise<unknown>,
+    isCheckNamed: boolean,
+  ): Promise<RequestSurge | null> {
     if (this.#surge === null) return null;
     const { prober, withinMs, progress } = this.#parts;
     const { seconds, fromMs } = this.#surge;
@@ -101,7 +104,7 @@ export class RequestRate {
     if (seconds.at(-1)!.growth === null) return { ...rates, doubt: 'unseen-log' };
     const still = seconds.filter((_, at) => isLogStill(seconds.slice(0, at + 1), control));
     if (still.length <= seconds.length / 2) return { ...rates, doubt: 'backlog' };
-    return { ...rates, doubt: mayPause && !isStrict ? 'poller' : null };
+    return { ...rates, doubt: mayPause && !isCheckNamed ? 'poller' : null };
   }
 
   /** Continues at the position where `previous` has ended, so that no growth falls between two seconds. */

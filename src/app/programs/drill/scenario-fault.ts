@@ -431,7 +431,7 @@ export class ScenarioFault implements ScenarioActor {
   }
 }
 
-/** If no probe passes, as with `--sync`, the cut has to last 12 s or more. `--only` and the check wait that long, and `--all` does not. */
+/** If no probe passes, the cut has to last 12 s or more. A drill waits that long only with `--only`, or while the check is on. */
 function skipLostWrites(): ScenarioStop {
   return new ScenarioStop('does-not-apply', 'no probe passed at the old leader while replication was cut', {
     notes: ['--check lost-writes goes on with the failover, and checks that it loses nothing'],

@@ -1,5 +1,5 @@
 /**
- * The leader's part of `--check stale-reads`. A read at a replica is *suspect* if the replica may have lacked a write. This
+ * The leader's part of the check `stale-reads`. A read at a replica is *suspect* if the replica may have lacked a write. This
  * repeats such a read at the leader, and compares the rows: if the replica gave a balance of 10 and the leader gives 20, the
  * result is `differs`. It is `unknown`, with a reason, if the read cannot be repeated safely and exactly.
  * One of the *holder* connections exports a snapshot at once, so that few later writes are in it. The read then waits for

@@ -10,7 +10,7 @@ const hostOf = (stores: readonly string[], check?: string) => ({
   isChecked: (name: string) => name !== 'failed-reads' && check !== `no-${name}`,
   isNamed: (name: string) => check === name,
 });
-const defaults = { only: [], all: false, count: null, isSynchronous: false };
+const defaults = { only: [], all: false, count: null, promisesNoLoss: false };
 
 function plan(stores: readonly string[], all: boolean, ...only: (readonly [string | null, string | null])[]) {
   const { tasks, leftOut } = planDrill(hostOf(stores), {
@@ -61,8 +61,8 @@ test('--upstream gets only the scenarios that break connections', () => {
 
 test.for([
   ['a named check', hostOf(both, 'lost-writes'), {}, 'postgres:lost-writes redis:lost-writes'],
-  ['--sync, only on the main store', hostOf(both), { isSynchronous: true }, 'postgres:lost-writes'],
-  ['--sync without its check', hostOf(both, 'no-lost-writes'), { isSynchronous: true }, ''],
+  ['--sync, only on the main store', hostOf(both), { promisesNoLoss: true }, 'postgres:lost-writes'],
+  ['--sync without its check', hostOf(both, 'no-lost-writes'), { promisesNoLoss: true }, ''],
   ['--count', hostOf(['upstream']), { count: 'rows' }, 'lose-reply'],
 ] as const)('the scenarios that are added by %s', ([, host, options, added]) => {
   const { tasks } = planDrill(host, { ...defaults, ...options });
