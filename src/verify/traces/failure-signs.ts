@@ -44,14 +44,14 @@ export function hasResent(site: TrapSite): boolean {
   );
 }
 
-/** The run has sent a write that is no part of the clean runs, such as a fallback after a timeout. */
+/** After the trap, the program has written to the commit's data more often than in the clean runs, with any statement. */
+export function hasRewritten(site: TrapSite): boolean {
+  return exceedsCleanRuns(site, (position) => listRelated(position).filter(mayChangeData).length);
+}
+
+/** The run has sent more writes than the clean runs, to any data. */
 export function hasExtraWrite(site: TrapSite): boolean {
-  // A pattern with a random name is new in each run, so the clean runs have such writes too.
-  const usual = collectPatterns(site.clean[0].run).intersection(collectPatterns(site.clean[1].run));
-  return exceedsCleanRuns(
-    site,
-    ({ run }) => listSent(run).filter((sent) => mayChangeData(sent) && !usual.has(sent.pattern)).length,
-  );
+  return exceedsCleanRuns(site, ({ run }) => listSent(run).filter(mayChangeData).length);
 }
 
 /** The program has asked the server to cancel more queries than in the clean runs. */

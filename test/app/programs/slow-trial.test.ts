@@ -103,7 +103,40 @@ test('extra reads show a timeout only at a statement that has timed out before',
 
 test('another write in place of a retry shows a timeout too', async () => {
   const survey = new TimeoutSurvey(6000, false);
-  const fallingBack = (): Behaviour => ({ endedBy: 'time', sends: ['insert into backlog values (1)'] });
+  const fallingBack = (): Behaviour => ({ endedBy: 'time', sends: ['update charges set n = n + 1'] });
   expect((await tryProgram(fallingBack, survey)).verdict).toBe('passed');
   expect(survey.hasTimeoutAt(target)).toBe(true);
 });
+
+test.for([
+  ['differs', 6010, 'not tried'],
+  ['differs', 1000, 'differs'],
+  ['twice', 6010, 'twice'],
+] as const)(
+  'a write elsewhere may be a heartbeat: %s after %i ms is %s',
+  async ([verdict, msAfterTrap, expected]) => {
+    const survey = new TimeoutSurvey(6000, false);
+    const beating = (): Behaviour => ({
+      endedBy: 'time',
+      sends: ['update workers set at = 1'],
+      verdict,
+      msAfterTrap,
+    });
+    expect((await tryProgram(beating, survey)).verdict).toBe(expected);
+    expect(survey.hasTimeoutAt(target)).toBe(false);
+  },
+);
+
+test.for([
+  [false, 'not tried'],
+  [true, 'failed'],
+] as const)(
+  "a test's limit of 5 s counts as a timeout only if the check is named: %s",
+  async ([isNamed, verdict]) => {
+    const limited = ({ maxMs }: TrapDelay): Behaviour =>
+      maxMs > 5000 ? { endedBy: 'cancel', exit: 1, msAfterTrap: 5000, halfway: true } : { endedBy: 'time' };
+    const survey = new TimeoutSurvey(6000, isNamed);
+    expect(await tryProgram(limited, survey)).toMatchObject({ verdict, delays: [6000, 3000] });
+    expect(survey.hasTimeoutAt(target)).toBe(isNamed);
+  },
+);

@@ -20,7 +20,7 @@ const inserts = planTraps(...['a', 'b', 'c', 'd'].map((table) => `insert into ${
 const slowTraps = orderTraps(inserts).slice(8);
 
 /** Gives all traps to parallel jobs at once. A run takes `runMs` beside its delay, and times out only at `timedCommit`. */
-async function search(survey: TimeoutSurvey, runMs: number, timedCommit = 0) {
+async function search(survey: TimeoutSurvey, runMs: number, timedCommit = 0, traps = slowTraps) {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const runs: string[] = [];
@@ -31,7 +31,7 @@ async function search(survey: TimeoutSurvey, runMs: number, timedCommit = 0) {
     if (target.number === timedCommit) survey.noteTimeout(target);
     else survey.noteUntried(target, 'no-timeout', delayMs);
   };
-  await Promise.all(slowTraps.map((target) => survey.admit(target, (delayMs) => attempt(target, delayMs))));
+  await Promise.all(traps.map((target) => survey.admit(target, (delayMs) => attempt(target, delayMs))));
   return runs;
 }
 
@@ -46,10 +46,17 @@ test('slow traps come last, and begin with the last statement that a retry would
 
 test.for([
   [300, ['4:6000', '3:3000']],
-  [1000, ['4:6000', '3:2000']],
-  [1500, ['4:6000']],
+  [700, ['4:6000', '3:2500']],
+  [1000, ['4:6000']],
 ] as const)('with runs of %i ms, the search stays within 10 s', async ([runMs, expected]) => {
   expect(await search(new TimeoutSurvey(6000, false), runMs)).toEqual(expected);
+});
+
+test('each store gets a run, and the one that would write twice goes first', async () => {
+  const [main] = planTraps('update a set n = 1').slice(2);
+  const second = { ...inserts[2]!, storeIndex: 1, number: 9 };
+  const traps = orderTraps([main!, second]);
+  expect(await search(new TimeoutSurvey(6000, false), 3000, 0, traps)).toEqual(['9:6000', '1:2500']);
 });
 
 test('the named check delays three statements in full', async () => {

@@ -70,4 +70,8 @@ export const accepted: readonly Accepted[] = [
       /^programs-\w+: run -- (true|sh -c 'test "\$SHOP_URL"') \.(\$\?|outcome): no longer (0|'ok')$/,
     why: 'A run that uses no cluster has tested nothing. The changelog has the step.',
   },
+  {
+    difference: /^declared: replab\.init\/1 \.(detected|guesses)\[\]\.key: no longer 'check'$/,
+    why: 'Only the type allowed it. `init` never detected a check.',
+  },
 ];

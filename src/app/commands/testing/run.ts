@@ -22,7 +22,7 @@ export const runProgramCommand = defineCommand({
     "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS, COUCHDB_URL), REPLICA_URL and the environment variables of the engine's own client. REPLAB_CLUSTER is set too, so a test can call `replab kill @leader` or any other command.",
     'With --with redis, it also gets REDIS_URL, REDIS_REPLICA_URL and REPLAB_REDIS_CLUSTER: see `replab help two-stores`.',
     'If the command fails, replab exits with its exit code. Otherwise it exits with 1 after a stale read or a crash of the server of --serve, and with 2 (not decided) if a trap never fired or nothing used the cluster.',
-    'With --lag, replab checks whether a read on a replica missed an earlier write of the program: see `replab help stale-reads`.',
+    'With --lag on PostgreSQL, MySQL or MariaDB, replab checks whether a read on a replica missed an earlier write of the program: see `replab help stale-reads`.',
     'A summary of faults and connections goes to standard error. With --json, it is the last line of standard output.',
     '`replab help testing` goes from a failing test to its fix. `replab help running` explains the environment variables, signals and replab.yaml.',
   ],

@@ -28,13 +28,14 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import type { AcceptedResults } from '../accepted.ts';
 import { acceptReads, openAcceptedReads, type ReviewedReads } from './accept-reads.ts';
-import type { CheckName, ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
+import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
 import { describeAcceptedFile, describeReads } from './read-report-text.ts';
 import { judgeReadReport, type ReadVerdict } from './read-verdict.ts';
 import { findFailedChecks, type FailedCheck } from './run-checks.ts';
 import { watchProgramCalls } from '../../../cluster/state/program-calls.ts';
 import {
   decideReadCheck,
+  explainUncheckedReads,
   startCheck,
   type CheckedCluster,
   type CheckOptions,
@@ -72,8 +73,8 @@ interface Review {
   readonly staleReads?: ReviewedReads | null;
   /** Null unless reads were checked. */
   readonly readVerdict: ReadVerdict | null;
-  /** The optional checks that would suit this program. */
-  readonly notTried: readonly CheckName[];
+  /** The checks that would suit this program, but have not run, each with its reason. */
+  readonly notTried: readonly string[];
   /** Empty if the command has failed. Stale reads are not among them. */
   readonly failedChecks: readonly FailedCheck[];
   /** The last of `pages`, which are the files of `--report` that were written. */
@@ -111,7 +112,8 @@ export async function runOnNewCluster(
     const watched = await runUntilEnd(host, started, options);
     const { ended } = watched;
     host.logLine(host.cluster);
-    if (!exitsWithoutDenial.includes(ended.exit) || ended.server?.crash) host.explainClosedPorts();
+    const mayBeDenied = !exitsWithoutDenial.includes(ended.exit) && !isSignalExit(ended.exit);
+    if (mayBeDenied || ended.server?.crash) host.explainClosedPorts();
 
     const review = await reviewRun(host, started, { ...watched, readCheck, known }, options);
     return await concludeRun(host, started, ended, review, options);
@@ -280,11 +282,12 @@ async function reviewRun(
   const ofStores = [summaries.summary, ...(summaries.second ? [summaries.second.summary] : [])];
   const passed = { summaries: ofStores, hasCalledReplab, crash: ended.server?.crash ?? null };
   const usesReplicas = (summaries.summary?.connections.openedToReplicas ?? 0) > 0;
+  const unchecked = usesReplicas ? explainUncheckedReads(readCheck) : null;
   const found: Findings = {
     ...summaries,
     ...(staleReads !== undefined && { staleReads }),
     readVerdict: staleReads === undefined ? null : judgeReadReport(staleReads, host.isNamed('stale-reads')),
-    notTried: readCheck === 'untried' && usesReplicas ? ['stale-reads'] : [],
+    notTried: unchecked === null ? [] : [unchecked],
     failedChecks: exit === 0 ? findFailedChecks(host, passed) : [],
   };
   if (hasSpoiledTrap(found)) problems.push(`The run is not decided, because ${readerFailure}.`);
@@ -343,9 +346,7 @@ function describeFindings(
 ): readonly string[] {
   return [
     ...(summary === null ? [] : [describeRun(summary, style, isForPage)]),
-    ...(notTried.includes('stale-reads')
-      ? [style.dim('  not tried    the check for stale reads: add --lag 1s')]
-      : []),
+    ...notTried.map((line) => style.dim(`  not tried    ${line}`)),
     ...(second?.summary
       ? [
           `${titleStore(second.store)}:`,

@@ -21,12 +21,12 @@ export interface CheckedCluster {
   readonly spec: Pick<ClusterSpec, 'options' | 'lagMs'>;
 }
 
-/** `untried`: the check lacks only `--lag`. */
-export type ReadCheckState = 'on' | 'untried' | 'off';
+/** `no-lag`: the check lacks only `--lag`. `impossible`: the run has `--lag`, but its cluster cannot do the check. */
+export type ReadCheckState = 'on' | 'no-lag' | 'impossible' | 'off';
 
 const checkedEngines = engines.filter(inAnyMode((mode) => mode.repeatsReads !== undefined));
 const neededCluster = `--engine ${checkedEngines.map(({ name }) => name).join(' or ')} with one leader, and on PostgreSQL --log wal`;
-const withoutCheck = `this run does not check for stale reads. That check needs --lag or --check stale-reads, and ${neededCluster}`;
+const withoutCheck = `this run does not check for stale reads. That check needs ${neededCluster}, and also --lag or --check stale-reads`;
 
 /** Throws `usage` if the user has named a check that the cluster cannot do, or if `--accept` would have nothing to record. */
 export function decideReadCheck(
@@ -42,10 +42,18 @@ export function decideReadCheck(
       `--check stale-reads needs ${neededCluster}, because it asks a replica which commits it lacks.`,
     );
 
-  const isWanted = isPossible && host.isChecked('stale-reads');
-  if (isWanted && (isNamed || (spec.lagMs ?? 0) > 0)) return 'on';
+  const hasLag = (spec.lagMs ?? 0) > 0;
+  const isChecked = host.isChecked('stale-reads');
+  if (isChecked && isPossible && (isNamed || hasLag)) return 'on';
   if (accept) throw usageError('run', `--accept has no results to record, because ${withoutCheck}.`);
-  return isWanted ? 'untried' : 'off';
+  if (isChecked && isPossible) return 'no-lag';
+  return isChecked && hasLag ? 'impossible' : 'off';
+}
+
+/** Why the summary lists the check as not tried; null if it has run, or if the user would not expect it. */
+export function explainUncheckedReads(state: ReadCheckState): string | null {
+  if (state === 'no-lag') return 'the check for stale reads: add --lag 1s, or --check stale-reads';
+  return state === 'impossible' ? 'the check for stale reads, which this engine or mode cannot do' : null;
 }
 
 /** Starts the check if it is on. Kept data have their own engine and lag, so only the running cluster can tell. */

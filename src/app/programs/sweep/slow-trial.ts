@@ -5,6 +5,7 @@
  *     a pool            sends its retry after 1 s, which ends the delay             one run
  *     one connection    queues its retries, which time out unsent; fails after 3 s    a second run delays for only 1.8 s
  *     no timeout        waits for the whole `--hold`, and ends as usual              no result
+ *     a test's limit    fails after 5 s without a retry, and passes a delay of 3 s    no result, unless the check is named
  */
 import type { TrapDelay } from '../../../model/commit.ts';
 import {
@@ -12,6 +13,7 @@ import {
   hasExtraRead,
   hasExtraWrite,
   hasResent,
+  hasRewritten,
 } from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap } from './job.ts';
 import type { Target } from './plan.ts';
@@ -22,6 +24,10 @@ import type { TimeoutSurvey } from './timeouts.ts';
 const betweenTimeouts = 0.6;
 /** A test suite goes on after it has given up, so the first shorter delay may still be too long. */
 const maxShorterRuns = 3;
+/** A command that passes a delay of this length, but fails a longer one, may have met the 5 s limit of Jest or Vitest. */
+const belowTestLimitMs = 2000;
+/** A command that has run for this share of the delay has waited for its end. The two times come from different processes. */
+const wholeDelay = 0.9;
 
 export interface SlowTrialSteps {
   spring(delay: TrapDelay): Promise<SprungTrap>;
@@ -49,34 +55,61 @@ export async function trySlowTrap(
     sprung = await steps.spring(delay);
   }
   const first = { run: await steps.judge(sprung), delay };
+  const { site, run, trap } = sprung;
 
-  if (hasTimedOut(sprung, survey.hasTimeoutAt(target))) survey.noteTimeout(target);
-  else if (first.run.verdict === 'passed') {
-    const isCancelled = sprung.site !== null && hasCancelled(sprung.site);
-    survey.noteUntried(target, isCancelled ? 'cancel-request' : 'no-timeout', holdMs);
+  const isTimedOut = hasTimedOut(sprung, survey.hasTimeoutAt(target));
+  if (!isTimedOut && hasOnlyWaited(sprung, first.run, holdMs)) {
+    survey.noteUntried(target, site !== null && hasCancelled(site) ? 'cancel-request' : 'no-timeout', holdMs);
     return null;
   }
 
-  const mayHideRetry = first.run.program.exit !== 0 && sprung.trap?.delayEndedBy !== 'retry';
-  if (!mayHideRetry || sprung.site === null || isFinding(first.run)) return first;
-  const { msAfterTrap } = sprung.run;
-  const second = await tryShorter({ ...delay, maxMs: Math.min(msAfterTrap, holdMs) }, steps);
-  if (second === null && !hasResent(sprung.site)) survey.noteNoRetry(target, msAfterTrap);
+  const mayHideRetry = run.program.exit !== 0 && trap?.delayEndedBy !== 'retry';
+  if (!mayHideRetry || site === null || isFinding(first.run)) {
+    if (isTimedOut) survey.noteTimeout(target);
+    return first;
+  }
+
+  const { second, passedMs } = await tryShorter(
+    { ...delay, maxMs: Math.min(run.msAfterTrap, holdMs) },
+    steps,
+  );
+  if (second === null && !hasResent(site)) {
+    if (passedMs >= belowTestLimitMs && !survey.isCheckNamed) {
+      survey.noteUntried(target, 'time-limit', holdMs);
+      return null;
+    }
+    survey.noteNoRetry(target, run.msAfterTrap);
+  }
+  survey.noteTimeout(target);
   // Both outcomes can happen, so a safe retry does not excuse a first run that has stopped halfway.
   return second !== null && (isFinding(second.run) || groupRun(first.run) === 'passed') ? second : first;
+}
+
+/** For a run without a sign of a timeout. A periodic job, such as a heartbeat, may have changed other data during the wait. */
+function hasOnlyWaited({ run, site }: SprungTrap, judged: TrappedRun, holdMs: number): boolean {
+  if (judged.verdict === 'passed') return true;
+  const hasWaited = run.msAfterTrap >= wholeDelay * holdMs;
+  return judged.verdict === 'differs' && hasWaited && site !== null && hasExtraWrite(site);
 }
 
 /** `isKnown`: the statement has timed out in another run. */
 function hasTimedOut({ run, trap, site }: SprungTrap, isKnown: boolean): boolean {
   if (site === null) return false;
   if (trap?.delayEndedBy === 'cancel' || run.program.exit !== 0) return true;
-  if (hasResent(site) || hasExtraWrite(site)) return true;
+  if (hasResent(site) || hasRewritten(site)) return true;
   // An extra read may look the write up after a timeout. But a program that polls also reads more while it waits.
   return isKnown && hasExtraRead(site);
 }
 
-/** Looks for a delay that ends between the program's first timeout and its last. Null if no run shows a retry or a finding. */
-async function tryShorter(tooLong: TrapDelay, steps: SlowTrialSteps): Promise<SlowResult | null> {
+interface ShorterRuns {
+  /** Null if no run shows a retry or a finding. */
+  readonly second: SlowResult | null;
+  /** The delay that the program has passed without a retry; 0 if there was none. */
+  readonly passedMs: number;
+}
+
+/** Looks for a delay that ends between the program's first timeout and its last. */
+async function tryShorter(tooLong: TrapDelay, steps: SlowTrialSteps): Promise<ShorterRuns> {
   for (let nth = 1; nth <= maxShorterRuns; nth += 1) {
     const delay = { ...tooLong, maxMs: Math.max(1, Math.round(betweenTimeouts ** nth * tooLong.maxMs)) };
     const sprung = await steps.spring(delay);
@@ -84,10 +117,10 @@ async function tryShorter(tooLong: TrapDelay, steps: SlowTrialSteps): Promise<Sl
     if (site !== null && (hasResent(site) || hasExtraRead(site))) {
       const run = await steps.judge(sprung);
       // The reads may be polls, so without a retry only a finding says something.
-      if (hasResent(site) || isFinding(run)) return { run, delay };
+      if (hasResent(site) || isFinding(run)) return { second: { run, delay }, passedMs: 0 };
     }
     // The delay has ended before the first timeout.
-    if (sprung.run.program.exit === 0) return null;
+    if (sprung.run.program.exit === 0) return { second: null, passedMs: delay.maxMs };
   }
-  return null;
+  return { second: null, passedMs: 0 };
 }
