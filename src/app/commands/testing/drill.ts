@@ -148,7 +148,7 @@ export const drillCommand = defineCommand({
       does: 'repeat one scenario, and keep the cluster if it fails',
     },
     {
-      run: 'replab drill --sync 1',
+      run: 'replab drill --sync 1 --nodes 3',
       does: 'also demand that a failover loses no write of a passed probe',
     },
     {

@@ -132,6 +132,6 @@ function describeEntries({ acceptance: { file, isSaved, added, gone } }: DrillRe
     ...(gone.length === 0
       ? []
       : [`${isSaved ? 'replab has removed' : '--accept removes'} that from ${file}`]),
-    ...(isSaved && added.length + gone.length === 0 ? ['no result needs a new entry'] : []),
+    ...(isSaved && added.length + gone.length === 0 ? ['no failure needs a new entry'] : []),
   ];
 }

@@ -51,9 +51,12 @@ export function planDrill(
     .flatMap((_, at) => scenarioNames.map((scenario) => ({ ...referToStore(stores, at), scenario })))
     // Lost writes in one store can break the scenarios of the other too.
     .toSorted((a, b) => Number(a.scenario === 'lost-writes') - Number(b.scenario === 'lost-writes'));
+  // One number rarely shows both stores, so a count that passes would say nothing about the second.
+  const isCounted = (storeIndex: number): boolean => count !== null && storeIndex === 0;
   const possible = candidates.filter(
     ({ scenario, storeIndex }) =>
-      (count !== null || !drillScenarios[scenario].needsCount) && isPossible(scenario, stores[storeIndex]!),
+      (isCounted(storeIndex) || !drillScenarios[scenario].needsCount) &&
+      isPossible(scenario, stores[storeIndex]!),
   );
   const usual = candidates.filter(
     (task) => hasCheck(task) || (possible.includes(task) && (all || !drillScenarios[task.scenario].isOptIn)),

@@ -41,7 +41,7 @@ const controlSeconds = 5;
  * they add 410, 14, 410, 14 … bytes per second to an idle log, but 424 bytes in any two seconds.
  */
 const spanSeconds = [1, 2];
-/** A second is busy above this many requests, and above this multiple of the rate before the fault. */
+/** A second is busy above this many requests, and above this multiple of the rate before the fault. See also `isBusy`. */
 const busy = { requests: 10, factor: 10 };
 /** Up to this rate, a loop may have a pause. One without a pause makes hundreds of requests per second. */
 const fastestPoller = 100;
@@ -126,8 +126,9 @@ export class RequestRate {
   }
 }
 
+/** Beside many healthy pollers, one busy loop does not multiply the rate by ten. So a large rise counts too. */
 function isBusy(rate: number, usualRate: number): boolean {
-  return rate > busy.requests && rate > busy.factor * usualRate;
+  return rate > busy.requests && rate > Math.min(busy.factor * usualRate, 2 * usualRate + fastestPoller);
 }
 
 function averageRate(seconds: readonly Second[]): number {

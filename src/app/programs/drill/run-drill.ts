@@ -48,6 +48,8 @@ const upstreamLimits =
   "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested.";
 const writeLimit = 'replab also cannot see whether the probe writes.';
 const retryLimit = 'To find a retry that writes twice, run the scenario lose-reply, which --count adds.';
+const secondStoreLimit =
+  'To find a retry that writes twice to Redis, run `--only redis:lose-reply` with a --count of its data.';
 
 /**
  * Plans the scenarios, lets `Driller` run them, and builds the report. `host.command` is the probe, and `options.serve`
@@ -135,14 +137,15 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
 
 /** On a cluster, a user who has chosen the scenarios needs no reminder of the others. */
 function listLimits(
-  { upstream }: DrillHost,
+  { upstream, stores }: DrillHost,
   { only, count }: DrillOptions,
   scenarios: readonly ScenarioName[],
 ): readonly string[] {
   const ofRetries = scenarios.includes('lose-reply') ? [] : [retryLimit];
   const seesWrites = count !== null && scenarios.includes('lose-reply');
   if (upstream !== undefined) return [upstreamLimits, ...(seesWrites ? [] : [writeLimit]), ...ofRetries];
-  return only.length === 0 ? ofRetries : [];
+  if (only.length > 0) return [];
+  return stores.length > 1 && count !== null ? [secondStoreLimit] : ofRetries;
 }
 
 /** Adds `again`, the command line that repeats only this run. With `--upstream`, the scenario also has another title. */

@@ -127,7 +127,7 @@ describe('the end of a drill', () => {
   const entries = [{ scenario: 'crash', result: 'hangs' }];
 
   test.for<[object, string[]]>([
-    [{ isSaved: true }, ['accepted: no result needs a new entry']],
+    [{ isSaved: true }, ['accepted: no failure needs a new entry']],
     [{ isSaved: true, added: entries }, ['accepted: new: crash, hangs', 'give each a reason in a.yaml']],
     [
       { isSaved: true, gone: entries },

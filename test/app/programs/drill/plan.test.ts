@@ -63,6 +63,7 @@ test.for([
   ['a named check', hostOf(both, 'lost-writes'), {}, 'postgres:lost-writes redis:lost-writes'],
   ['--sync, only on the main store', hostOf(both), { promisesNoLoss: true }, 'postgres:lost-writes'],
   ['--sync without its check', hostOf(both, 'no-lost-writes'), { promisesNoLoss: true }, ''],
+  ['--count, only on the main store', hostOf(both), { count: 'rows' }, 'postgres:lose-reply'],
   ['--count', hostOf(['upstream']), { count: 'rows' }, 'lose-reply'],
 ] as const)('the scenarios that are added by %s', ([, host, options, added]) => {
   const { tasks } = planDrill(host, { ...defaults, ...options });

@@ -548,6 +548,11 @@ describe('a busy loop', () => {
       { atFault: spins(Infinity, false), cluster: { readPosition: async () => null } },
       isOpen('cannot see whether it writes'),
     ],
+    [
+      'fails beside healthy pollers, although it does not multiply their rate by ten',
+      { probe: startsLate(0, 100), atFault: spins(Infinity, false, 300) },
+      { verdict: 'busy-loop' },
+    ],
     ['is none if the server was as busy before', { probe: startsLate(0, 500) }, { ...passes, starts: 1 }],
     [
       'is none if each server starts a poller late',
