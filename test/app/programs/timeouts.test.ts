@@ -71,7 +71,7 @@ test('after a timeout, no job has skipped a statement', async () => {
 test('the summary names each delay, and how to try the rest', async () => {
   const survey = new TimeoutSurvey(6000, false);
   await search(survey, 300);
-  expect(describeUntriedTimeouts(survey.untried, false)).toMatch(
-    /^8 slow traps: .* within 6s at commit 4, or within 3s at commit 3, .*--check timeouts searches longer$/,
+  expect(describeUntriedTimeouts(survey.untried, 6000)).toMatch(
+    /^8 slow traps: .* within 6s at commit 4, or within 3s at commit 3, .*--only slow-request tries each in full/,
   );
 });

@@ -115,7 +115,7 @@ function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[]
     unlisted > 0 && `The lists had no room for ${count(unlisted, 'more read')}.`,
     ...unusedPatterns.map((one) => `No read at a replica matched \`--allow ${quoteLiterally(one)}\`.`),
     reads === 0 &&
-      'That is right if the program reads only at the leader. If not, give it REPLICA_URL, or set its own variable with `--env NAME=replicas`.',
+      'If the program should read at a replica, give it REPLICA_URL, or set its own variable with `--env NAME=replicas`.',
     !hadFaults &&
       reads > 0 &&
       commits > 0 &&

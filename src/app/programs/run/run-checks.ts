@@ -34,7 +34,7 @@ export function findFailedChecks(host: ProgramHost, run: PassedRun): readonly Fa
   };
 
   if (run.crash !== null)
-    add('server-crash', exitCodes.violated, run.crash, 'Keep the server running until the command ends');
+    add('server-crash', exitCodes.violated, run.crash, 'Mend the cause, which its output shows');
 
   const isConnected = run.summaries.some(
     (summary) => summary !== null && countOpened(summary.connections) > 0,
