@@ -44,14 +44,13 @@ export function hasResent(site: TrapSite): boolean {
   );
 }
 
-/** After the trap, the program has written to the commit's data more often than in the clean runs, with any statement. */
+/** The run has written to the data of the trapped commit more often than the clean runs, with any statement. */
 export function hasRewritten(site: TrapSite): boolean {
-  return exceedsCleanRuns(site, (position) => listRelated(position).filter(mayChangeData).length);
-}
-
-/** The run has sent more writes than the clean runs, to any data. */
-export function hasExtraWrite(site: TrapSite): boolean {
-  return exceedsCleanRuns(site, ({ run }) => listSent(run).filter(mayChangeData).length);
+  const tables = new WrittenTables([site.trapped.commit]);
+  return exceedsCleanRuns(
+    site,
+    ({ run }) => listSent(run).filter((sent) => mayChangeData(sent) && tables.isNamedIn(sent)).length,
+  );
 }
 
 /** The program has asked the server to cancel more queries than in the clean runs. */

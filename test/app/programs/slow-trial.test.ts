@@ -109,20 +109,18 @@ test('another write in place of a retry shows a timeout too', async () => {
 });
 
 test.for([
-  ['differs', 6010, 'not tried'],
-  ['differs', 1000, 'differs'],
-  ['twice', 6010, 'twice'],
+  ['differs', 'differs'],
+  ['passed', 'not tried'],
 ] as const)(
-  'a write elsewhere may be a heartbeat: %s after %i ms is %s',
-  async ([verdict, msAfterTrap, expected]) => {
+  'a write elsewhere may be a fallback or a heartbeat, so %s gives %s',
+  async ([verdict, expected]) => {
     const survey = new TimeoutSurvey(6000, false);
-    const beating = (): Behaviour => ({
+    const writing = (): Behaviour => ({
       endedBy: 'time',
-      sends: ['update workers set at = 1'],
+      sends: ['insert into backlog values (1)'],
       verdict,
-      msAfterTrap,
     });
-    expect((await tryProgram(beating, survey)).verdict).toBe(expected);
+    expect((await tryProgram(writing, survey)).verdict).toBe(expected);
     expect(survey.hasTimeoutAt(target)).toBe(false);
   },
 );

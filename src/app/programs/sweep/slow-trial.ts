@@ -8,13 +8,7 @@
  *     a test's limit    fails after 5 s without a retry, and passes a delay of 3 s    no result, unless the check is named
  */
 import type { TrapDelay } from '../../../model/commit.ts';
-import {
-  hasCancelled,
-  hasExtraRead,
-  hasExtraWrite,
-  hasResent,
-  hasRewritten,
-} from '../../../verify/traces/failure-signs.ts';
+import { hasCancelled, hasExtraRead, hasResent, hasRewritten } from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap } from './job.ts';
 import type { Target } from './plan.ts';
 import { groupRun, isFinding, type TrappedRun } from './result.ts';
@@ -26,8 +20,6 @@ const betweenTimeouts = 0.6;
 const maxShorterRuns = 3;
 /** A command that passes a delay of this length, but fails a longer one, may have met the 5 s limit of Jest or Vitest. */
 const belowTestLimitMs = 2000;
-/** A command that has run for this share of the delay has waited for its end. The two times come from different processes. */
-const wholeDelay = 0.9;
 
 export interface SlowTrialSteps {
   spring(delay: TrapDelay): Promise<SprungTrap>;
@@ -58,7 +50,8 @@ export async function trySlowTrap(
   const { site, run, trap } = sprung;
 
   const isTimedOut = hasTimedOut(sprung, survey.hasTimeoutAt(target));
-  if (!isTimedOut && hasOnlyWaited(sprung, first.run, holdMs)) {
+  // A write to other data is no sign of a timeout, because it may be a heartbeat. If it makes a difference, the result stays.
+  if (!isTimedOut && first.run.verdict === 'passed') {
     survey.noteUntried(target, site !== null && hasCancelled(site) ? 'cancel-request' : 'no-timeout', holdMs);
     return null;
   }
@@ -83,13 +76,6 @@ export async function trySlowTrap(
   survey.noteTimeout(target);
   // Both outcomes can happen, so a safe retry does not excuse a first run that has stopped halfway.
   return second !== null && (isFinding(second.run) || groupRun(first.run) === 'passed') ? second : first;
-}
-
-/** For a run without a sign of a timeout. A periodic job, such as a heartbeat, may have changed other data during the wait. */
-function hasOnlyWaited({ run, site }: SprungTrap, judged: TrappedRun, holdMs: number): boolean {
-  if (judged.verdict === 'passed') return true;
-  const hasWaited = run.msAfterTrap >= wholeDelay * holdMs;
-  return judged.verdict === 'differs' && hasWaited && site !== null && hasExtraWrite(site);
 }
 
 /** `isKnown`: the statement has timed out in another run. */
