@@ -32,11 +32,17 @@ export function connectivityOf({
   engine,
 }: Pick<Snapshot, 'nodes' | 'faults' | 'engine'>): Connectivity {
   const ids = nodes.map(({ id }) => id);
-  const active = faults.flatMap((fault) => {
+  return connectivityUnder(ids, listActiveFaults({ nodes, faults }), engine);
+}
+
+export function listActiveFaults({
+  nodes,
+  faults,
+}: Pick<Snapshot, 'nodes' | 'faults'>): readonly ActiveFault[] {
+  return faults.flatMap((fault) => {
     const params = paramsOf(fault, { nodes });
     return params === null ? [] : [{ id: fault.id, since: fault.sinceMs, params }];
   });
-  return connectivityUnder(ids, active, engine);
 }
 
 export function connectivityUnder(

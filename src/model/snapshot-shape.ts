@@ -165,6 +165,7 @@ const shard: Fields<ShardHealth> = {
     ...note,
     next: text,
     kind: text,
+    outage: optionalText,
     reason: optionalText,
     manualFix: optionalText,
   } satisfies Fields<HealthFinding>),

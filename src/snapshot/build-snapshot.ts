@@ -76,7 +76,7 @@ export function buildSnapshot(seen: Observations): Snapshot {
     phase,
     events: seen.events,
     options: report.options,
-    health: judgeHealth(report, { engine, phase, nodes, faults }),
+    health: judgeHealth(report, { engine, phase, nodes, faults, page: seen.fields.page }),
     ...report.cluster,
     address:
       seen.entrances.addresses.find(({ region }) => region === null && report.shards.length === 1)?.address ??

@@ -18,9 +18,11 @@ import type {
   ReportedFinding,
   HealthNote,
 } from '../replication/status/observer.ts';
-import { listFaultsOn, paramsOf } from '../faults/faults.ts';
+import { paramsOf } from '../faults/faults.ts';
 import { encodeAdvice } from '../lib/advice.ts';
 import { labelLag } from '../faults/lag.ts';
+import type { ModePage } from '../replication/status/mode-page.ts';
+import { findBlockedWrites, type WriteSurroundings } from './blocked-writes.ts';
 import { findSilentWriters, presumesDeath } from './silence.ts';
 
 /** The state of the processes and of the network, which every mode has. */
@@ -29,6 +31,7 @@ export interface Surroundings {
   readonly phase: Snapshot['phase'];
   readonly nodes: readonly NodeView[];
   readonly faults: readonly FaultView[];
+  readonly page: ModePage;
 }
 
 const levels = ['bad', 'caution', 'good'] as const;
@@ -40,7 +43,8 @@ const levels = ['bad', 'caution', 'good'] as const;
 export function judgeHealth(report: ClusterReport, around: Surroundings): HealthView {
   const { facts, notes: noteDetails } = report;
   const notes = noteDetails.map((one) => one.text);
-  const told = describeCut(around, report);
+  const links = connectivityOf(around);
+  const told = describeCut(links, report);
   const cut: ReportedFinding | null = told && {
     kind: null,
     level: 'caution',
@@ -49,7 +53,9 @@ export function judgeHealth(report: ClusterReport, around: Surroundings): Health
     topic: 'cut',
     next: encodeAdvice('heal'),
   };
-  const shards = report.shards.map((shard, i) => judgeShard(shard, i, around, cut));
+  const shards = report.shards.map((shard, i) =>
+    judgeShard(shard, i, { ...around, links, options: report.options }, cut),
+  );
   const [only] = shards;
   if (around.phase !== 'ready')
     return { level: 'caution', summary: around.phase, facts, notes, noteDetails, shards };
@@ -92,7 +98,7 @@ export function worstContents(report: ClusterReport): Agreement {
 function judgeShard(
   report: ShardReport,
   shard: number,
-  around: Surroundings,
+  around: Surroundings & WriteSurroundings,
   cut: ReportedFinding | null,
 ): ShardHealth {
   // Nodes are sorted by the number of writes that they lack, the largest first. An unknown number counts as the
@@ -114,9 +120,14 @@ function judgeShard(
     return found.map((one) => ({ ...one, node: node.id, text: `${node.id} ${one.text}` }));
   });
   const silentWriters = findSilentWriters(report, around.nodes);
+  const ofShard = report.findings.filter(
+    (one) => one.node === null && !presumesDeath(one, silentWriters, around.nodes),
+  );
+  const hasOutage = ofShard.some(({ outage }) => outage !== undefined);
+  const blocked = hasOutage || silentWriters.length > 0 ? null : findBlockedWrites(report, around);
   const findings = [
-    ...report.findings.filter((one) => one.node === null && !presumesDeath(one, silentWriters, around.nodes)),
-    ...refusals(report.writers, around),
+    ...(blocked === null ? [] : [blocked]),
+    ...ofShard,
     ...(cut === null ? [] : [cut]),
     ...ofNodes,
   ].toSorted((a, b) => levels.indexOf(a.level) - levels.indexOf(b.level));
@@ -162,27 +173,8 @@ function processTrouble(node: NodeView, shard: number): string | null {
   return replicas[shard]!.role === null ? describeSilence(node) : null;
 }
 
-/**
- * A finding if all nodes that take writes have a full disk: they refuse every write, even if they are healthy
- * otherwise.
- */
-function refusals(writers: readonly NodeId[], around: Surroundings): readonly ReportedFinding[] {
-  const full = writers.flatMap(
-    (node) =>
-      listFaultsOn(node, around).find(({ params }) => params.kind === 'disk' && params.trouble === 'full') ??
-      [],
-  );
-  const [first] = full;
-  if (first === undefined || full.length < writers.length) return [];
-  const { id, text } = first;
-  const next = encodeAdvice('heal', [id]);
-  const brief = 'writes are refused';
-  return [{ level: 'bad', node: null, text: `${brief}: ${id} (${text}) is in force`, brief, next }];
-}
-
 /** Says which nodes cannot reach each other because of the faults in force; null if there are none. */
-function describeCut(surroundings: Surroundings, { shards }: ClusterReport): HealthNote | null {
-  const { groups, oneWay, apart } = connectivityOf(surroundings);
+function describeCut({ groups, oneWay, apart }: Connectivity, { shards }: ClusterReport): HealthNote | null {
   if (groups.length > 1)
     return {
       text: `cut into ${groups.map((ids) => `{${someOf(ids)}}`).join(', ')}`,

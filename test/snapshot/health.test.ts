@@ -46,8 +46,8 @@ test.for<
 >([
   ['good', 'n1 leads epoch 1@n1, all followers are up to date', inStep],
   ['good', 'n1 leads epoch 1@n1, followers keep up with new writes', withN3(upTo(11))],
-  ['good', 'n1 leads epoch 1@n1, alone', [observed('n1', leader)]],
-  ['bad', 'writes are refused: f1 (disk n1 full) is in force', inStep, { faults: [fault('disk n1 full')] }],
+  ['good', 'n1 leads epoch 1@n1, alone', [observed('n1', { ...leader, settings: { sync: 'none' } })]],
+  ['bad', 'writes are refused: the disk of n1 is full', inStep, { faults: [fault('disk n1 full')] }],
   ['good', 'n1 leads epoch 1@n1, all followers are up to date', inStep, { faults: [fault('disk n2 full')] }],
   ['bad', 'no leader: writes are refused', [observed('n1', follower), observed('n2', follower)]],
   [
@@ -57,7 +57,7 @@ test.for<
   ],
   [
     'bad',
-    '2 leaders: n1 (1@n1) has not heard of n2 (2@n2); n1 is 1 entry behind',
+    'writes are blocked: n2 waits for a synchronous follower; 2 leaders: n1 (1@n1) has not heard of n2 (2@n2); n1 is 1 entry behind',
     [
       observed('n1', leader),
       observed(
@@ -158,9 +158,11 @@ describe('findings', () => {
         level: 'bad',
         kind: null,
         node: null,
-        text: 'writes are refused: f2 (disk n1 full) is in force',
+        text: 'writes are refused: the disk of n1 is full',
         brief: 'writes are refused',
         next: 'heal f2',
+        topic: 'no-writes',
+        outage: 'disk full',
       },
       {
         level: 'caution',
@@ -189,12 +191,12 @@ function judge(shard: Partial<ShardReport>, faults: readonly FaultView[], nodes 
   const seen = observations(nodes);
   const shards = [{ ...seen.report.shards[0]!, summary: 'all is well', findings: [], ...shard }];
   const around = { engine: 'replab', phase: 'ready', nodes: buildSnapshot(seen).nodes, faults } as const;
-  return judgeHealth({ ...seen.report, shards }, around);
+  return judgeHealth({ ...seen.report, shards }, { ...around, page: { gauges: [] } });
 }
 
 test.for([
   [['n1', 'n2'], ['disk n1 full'], 'all is well'],
-  [['n1', 'n2'], ['disk n1 full', 'disk n2 full'], 'writes are refused: f1 (disk n1 full) is in force'],
+  [['n1', 'n2'], ['disk n1 full', 'disk n2 full'], 'writes are refused: the disk of n1 is full'],
   [[], ['disk n1 full'], 'all is well'],
   [['n3'], ['cut n1:n3', 'cut n3:n1'], 'n1 is cut off from n3'],
   [['n1', 'n3'], ['cut n1:n3', 'cut n3:n1'], 'n1 and n3 are cut off from each other'],

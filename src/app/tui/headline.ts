@@ -88,9 +88,12 @@ function isOut({ state }: NodeView): boolean {
   return state !== 'running' && state !== 'starting';
 }
 
-/** A mode learns of refusals from its nodes, so it may report none when no node is left. */
-function findOutage({ snapshot: { nodes } }: Scene): readonly News[] {
-  return nodes.every(isOut) ? [{ level: 'bad', text: 'no node is running', topic: 'no-node' }] : [];
+/** If no node is left, the finding of a mode may only say that there is no leader. */
+function findOutage({ snapshot: { nodes, health } }: Scene): readonly News[] {
+  const isTold = health.shards[0]!.findings.some(({ topic }) => topic === 'no-node');
+  return nodes.every(isOut) && !isTold
+    ? [{ level: 'bad', text: 'no node is running', topic: 'no-node' }]
+    : [];
 }
 
 /** If many nodes are down, their number says more than the names of the first two. */

@@ -137,7 +137,9 @@ function findSteadyEnd(steadyUntilMs: number, writes: WriteHistory, snapshot: Sn
 /** True if clients cannot write, so that a pause in the writes does not mean that they have stopped. */
 function blocksWrites({ health, nodes }: Snapshot): boolean {
   const { writers, findings } = health.shards[0]!;
-  const refuses = findings.some(({ level, topic }) => level === 'bad' && topic === 'refusal');
+  const refuses = findings.some(
+    ({ level, topic }) => level === 'bad' && (topic === 'refusal' || topic === 'no-writes'),
+  );
   return writers.length === 0 || refuses || nodes.some(({ pending }) => (pending ?? 0) > 0);
 }
 

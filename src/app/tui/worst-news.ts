@@ -13,6 +13,7 @@ const topicRanks: Readonly<Record<HealthTopic, number>> = {
   'several-leaders': 1,
   'no-node': 2,
   'no-leader': 3,
+  'no-writes': 3,
   diverged: 4,
   'writes-at-risk': 6,
   refusal: 6,

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import type { ServerStatus, WriteRefusal } from '../../replication/single-leader/servers/status.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
@@ -68,6 +68,7 @@ export class EtcdControl implements LeaderControl {
       hearsSource: !leads && leader !== undefined,
       copy: null,
       degraded: false,
+      refusal: findAlarm(status),
       digest: null,
       keys,
       suspects: [],
@@ -192,4 +193,10 @@ export class EtcdControl implements LeaderControl {
     setTimeout(() => limit.abort(), ms).unref();
     return AbortSignal.any([this.#closing.signal, limit.signal]);
   }
+}
+
+/** After an alarm, such as NOSPACE for a database beyond its quota, etcd rejects every put until an operator disarms it. */
+function findAlarm({ errors = [] }: EtcdStatus): WriteRefusal | undefined {
+  const name = /alarm:(\w+)/.exec(errors.join())?.[1];
+  return name === undefined ? undefined : { why: `alarm ${name}`, clause: `has the alarm ${name}` };
 }

@@ -193,6 +193,8 @@ export async function withEtcdGateway<T>(
 export interface EtcdStatus extends EtcdReply {
   /** The id of the member that this server regards as the leader. */
   readonly leader?: string;
+  /** They include the alarms of the cluster, such as `memberID:1 alarm:NOSPACE`. */
+  readonly errors?: readonly string[];
 }
 
 /**

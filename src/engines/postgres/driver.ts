@@ -46,12 +46,11 @@ import type { Endpoint } from '../../cluster/state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { readPgData } from './stored-data.ts';
+import { countAwaited, type SyncSettings } from './sync-standbys.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 type PgError = NonNullable<PgAnswer['error']>;
 type KeyOp = StateReadOp | Exclude<KeyWriteOp, { readonly kind: 'edit' }>;
-/** The row of `selectSyncSettings`. */
-type SyncSettings = Record<'level' | 'names', string>;
 
 interface Committed extends Pick<PgAnswer, 'results' | 'notices'> {
   readonly type: 'ok';
@@ -351,12 +350,6 @@ function refuseSql({ message, detail }: PgError, location = ''): Failure {
 function hasNul(value: unknown): boolean {
   if (typeof value === 'string') return value.includes('\0');
   return typeof value === 'object' && value !== null && Object.values(value).some(hasNul);
-}
-
-/** The number of standbys that have confirmed a commit. It is 2 for the `names` `ANY 2 (a, b, c)`, and 1 for `a, b`. */
-function countAwaited({ level, names }: SyncSettings): number {
-  if (names.trim() === '' || level === 'off' || level === 'local') return 0;
-  return Number(/^\s*(?:any|first)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
 }
 
 function toStatementResult(result: PgResult): StatementResult {

@@ -10,7 +10,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
-import { RedisConnection, RedisLine } from './connection.ts';
+import { listItems, readScalar, RedisConnection, RedisLine } from './connection.ts';
 import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
 import { digestRedisContents } from './contents.ts';
 import { findRedisPort, saveSource } from './files.ts';
@@ -24,6 +24,7 @@ import { redisLiveSettings } from './setting-table.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import { exportRedisBaseline } from './baseline.ts';
 import { AofOffsets } from './aof-tail.ts';
+import { findRedisRefusal } from './write-refusal.ts';
 
 const hourMs = 3_600_000;
 
@@ -105,6 +106,7 @@ export class RedisControl implements LeaderControl {
       hearsSource,
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,
+      refusal: leads ? await findRedisRefusal(info, (name) => this.#readSetting(name)) : undefined,
       dataVersion: changeFields.map((name) => info.get(name)).join(),
       digest: null,
       keys: countKeys(info),
@@ -182,6 +184,12 @@ export class RedisControl implements LeaderControl {
     this.#isHeld = isHeld;
     await this.configure();
     await this.#line.call(isHeld ? ['CLIENT', 'PAUSE', String(hourMs), 'WRITE'] : ['CLIENT', 'UNPAUSE']);
+  }
+
+  /** Null if the server does not allow CONFIG GET, as hosted ones often do not. */
+  async #readSetting(name: string): Promise<string | null> {
+    const [reply] = await (await this.#line.connect()).send(['CONFIG', 'GET', name]);
+    return readScalar(listItems(reply!)[1]);
   }
 
   async #readInfo(): Promise<RedisInfo> {

@@ -9,6 +9,7 @@ import type { LeaderlessReplicaReport } from './observer.ts';
 import { createGauge } from '../status/mode-page.ts';
 import type { ReplicaSketch } from '../status/mode-picture.ts';
 import type { ModeOptions } from '../protocol.ts';
+import { describeMissedQuorum } from './findings.ts';
 import { leaderlessSettings } from './settings.ts';
 import type { Staleness } from './stale-replicas.ts';
 
@@ -35,7 +36,7 @@ export const leaderlessFields: ModeFields = {
     findWriteObstacle({ options, members, reached }) {
       const { n, w, sloppy } = leaderlessSettings(options, members);
       const unreachable = members.length - 1 - reached.length;
-      if (reached.length + 1 < w) return { why: 'no write quorum' };
+      if (reached.length + 1 < w) return describeMissedQuorum(w, reached.length + 1);
       // In the worst case, all unreachable nodes are replicas of the same key.
       return sloppy || n - unreachable >= w ? null : { why: 'some keys may lack a quorum' };
     },

@@ -6,6 +6,7 @@
 import { someOf } from '../../lib/text.ts';
 import { quorumOf, isRegional, unmetIn } from '../requests/levels.ts';
 import type { NodeId } from '../node-id.ts';
+import type { WriteObstacle } from '../status/mode-page.ts';
 import type { HealthNote, ReportedFinding } from '../status/observer.ts';
 import { versionPartitions } from '../store/versions-core.ts';
 import { listSuspected } from './agreement.ts';
@@ -106,6 +107,8 @@ function findRefusals(
   const reach = `${max === refusing[0]!.minReachable ? '' : 'at most '}${max} of ${n} replicas can be reached`;
   const brief = `${names} ${verb} ${operations.what}${n === nodeCount ? '' : ' of some keys'}`;
   const text = `${brief}: ${reach}, and ${operations.why}`;
+  const refusesAllWrites =
+    operations.what !== 'reads' && refusing.length === answered.length && n === nodeCount;
   return [
     {
       level: refusing.length === answered.length ? 'bad' : 'caution',
@@ -114,8 +117,17 @@ function findRefusals(
       topic: 'refusal',
       brief,
       next: null,
+      ...(refusesAllWrites && { outage: noWriteQuorum }),
     },
   ];
+}
+
+const noWriteQuorum = 'no write quorum';
+
+/** The obstacle of a node that reaches only `reachable` nodes, itself included. It holds before the node suspects any. */
+export function describeMissedQuorum(w: number, reachable: number): WriteObstacle {
+  const text = `writes are blocked: they need a quorum of ${w} nodes, and ${reachable} can be reached`;
+  return { why: noWriteQuorum, text };
 }
 
 /** Among the keys that a node refuses, the lowest number of replicas that it can reach. Infinity if it refuses none. */

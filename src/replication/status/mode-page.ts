@@ -31,13 +31,24 @@ export interface WriteSituation {
   /** The nodes whose heartbeats arrive. A fault can hold back their writes, and still let heartbeats pass. */
   readonly heard: readonly NodeId[];
   readonly options: ModeOptions;
-  /** The last known fields of the leader; may be empty. */
-  readonly replica: ShownReplica;
+  /** The last known fields of the replicas; any of them may be missing. */
+  readonly replicas: Readonly<Record<NodeId, ShownReplica>>;
+  /** The time in ms that faults add to the confirmation of a node in `reached`. */
+  measureRoundTrip(node: NodeId): number;
 }
 
 export interface WriteObstacle {
   /** A few words, such as `no majority`. */
   readonly why: string;
+  /**
+   * The effect and, after a colon, its cause: `writes are blocked: n1 waits for a synchronous follower`. Absent if the
+   * obstacle is not certain, or stops only some writes. `status` then does not show it.
+   */
+  readonly text?: string;
+  /** The cause is in the node itself, so it does not help to start nodes or to heal faults. */
+  readonly isInternal?: true;
+  /** Only the clients that ask for a confirmation by followers are blocked, as replab's own are. */
+  readonly isOptIn?: true;
   /** Writes stop only after this time. */
   readonly afterMs?: number;
   /** Writes go on after this time. */

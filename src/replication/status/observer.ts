@@ -178,6 +178,18 @@ export function divergedFinding(difference: string): ReportedFinding {
   return { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') };
 }
 
+export function listDown(nodes: readonly Pick<SeenNode, 'id' | 'state'>[]): readonly NodeId[] {
+  return nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
+}
+
+/** The command that starts the nodes that are down, or else resumes the paused ones; null if there are neither. */
+export function bringBack(nodes: readonly Pick<SeenNode, 'id' | 'state'>[]): EncodedAdvice | null {
+  const down = listDown(nodes);
+  const paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
+  if (down.length > 0) return encodeAdvice('start', [down]);
+  return paused.length > 0 ? encodeAdvice('resume', [paused]) : null;
+}
+
 /** Any replica of a busy cluster is a few writes behind. A lag shorter than this is no reason for a warning. */
 export const ordinaryLagMs = 1000;
 
@@ -190,6 +202,7 @@ export const healthTopics = [
   'several-leaders',
   'no-node',
   'no-leader',
+  'no-writes',
   'diverged',
   'writes-at-risk',
   'refusal',
@@ -219,6 +232,8 @@ export interface HealthFinding extends HealthNote {
   readonly next: string | null;
   /** For findings that the mode's clients act on, so that they need not read the text. */
   readonly kind?: string | null;
+  /** Only if no write can be acknowledged: why, in a few words, such as `no leader`. Reports count that time as downtime. */
+  readonly outage?: string;
   /** Why no leader is elected, as a clause. Older recordings lack this field and the next. */
   readonly reason?: string;
   /** The remedy for a halt that no command of replab ends, as a clause. */

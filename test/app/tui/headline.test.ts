@@ -17,7 +17,7 @@ function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot
 }
 
 test.for([
-  [5, ' ✕ no node is running · all 5 nodes are killed'],
+  [5, ' ✕ no node is running: writes are refused · all 5 nodes are killed'],
   [4, ' ▲ 4 of 5 nodes are killed · n5 '],
 ] as const)('%i dead nodes are counted, also in a mode that misses no leader', ([dead, start]) => {
   const nodes = [1, 2, 3, 4, 5].map((n) => observed(`n${n}`, null, n <= dead ? { state: 'killed' } : {}));

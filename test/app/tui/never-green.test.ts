@@ -1,4 +1,5 @@
-// Green means that nothing is lost or missing. Seeded faults run under a load, and each frame is compared with the disks.
+// Green means that nothing is lost, missing or blocked. Seeded faults run under a load, and each frame is compared with the
+// disks and with the answers to clients.
 import { expect, test } from 'vitest';
 import type { Setup } from '../../../src/app/play/setup.ts';
 import { decodeFault } from '../../../src/faults/faults.ts';
@@ -13,9 +14,13 @@ const graceMs = ordinaryLagMs + 2 * probeMs;
 const setups: readonly Setup[] = [
   { mode: 'single-leader', nodes: 3, options: {} },
   { mode: 'single-leader', nodes: 5, options: { failover: 'quorum' } },
+  { mode: 'single-leader', nodes: 2, options: { sync: '1' } },
+  { mode: 'single-leader', nodes: 3, options: { sync: 'all' } },
+  { mode: 'single-leader', nodes: 3, options: { sync: 'majority', failover: 'quorum' } },
   { mode: 'multi-leader', nodes: 3, options: {} },
   { mode: 'multi-leader', nodes: 3, options: { conflict: 'record' } },
   { mode: 'leaderless', nodes: 3, options: {} },
+  { mode: 'leaderless', nodes: 3, options: { w: '3' } },
   { mode: 'leaderless', nodes: 3, options: { w: '1', r: '1' } },
   { mode: 'leaderless', nodes: 3, options: { w: '1', r: '1', versions: 'lww' } },
 ];
@@ -109,6 +114,27 @@ function findHidden(
   return null;
 }
 
+/** A link that is slow in one direction delays a write by 3 s. A longer time without an acknowledgement is an outage. */
+const outageMs = 3000 + graceMs;
+
+/**
+ * Compares what the frames of one step said about an outage with the answers to the writes of that step; null if they agree.
+ * `sinceMs` is when the frames began to say the same.
+ */
+function findWrongOutage(frame: readonly string[], watch: SimulatedWatch, sinceMs: number): string | null {
+  const outage = watch.snapshot.health.shards[0]!.findings.find((one) => one.outage !== undefined);
+  const sent = watch.writes.filter(({ sentMs }) => sentMs >= sinceMs);
+  const acknowledged = sent.find(({ acknowledgedMs }) => acknowledgedMs !== null);
+  if (outage === undefined) {
+    const isBlocked = acknowledged === undefined && watch.nowMs - (sent[0]?.sentMs ?? Infinity) > outageMs;
+    return isBlocked ? 'it does not say that no write is acknowledged' : null;
+  }
+  // A change of members blocks writes for a moment only, and two probes may each meet one.
+  if (acknowledged !== undefined && watch.nowMs - sinceMs > graceMs)
+    return `it says "${outage.text}", but ${describe(acknowledged)} got through`;
+  return frame[0]!.includes(outage.brief!) ? null : `its first line lacks "${outage.brief}"`;
+}
+
 function describe({ key, value, acknowledgedMs }: Write): string {
   return `${key}=${value} of ${acknowledgedMs} ms`;
 }
@@ -122,11 +148,16 @@ function playSeed(setup: Setup, seed: number): 'green' | 'warning' {
   let frame: readonly string[] = [];
   const pass = (probes: number, isHealthy = false): void => {
     const hasLoad = isHealthy || rng.chance(0.8);
+    let said = { hasOutage: false, sinceMs: Infinity };
     for (let i = 0; i < probes; i += 1) {
       if (hasLoad) write(watch, rng, !isHealthy);
       frame = watch.probe();
       const isFalseAlarm = isHealthy && !frame[0]!.startsWith(' ●');
-      const hidden = isFalseAlarm ? 'it warns of a healthy cluster' : findHidden(frame, watch, lackedSince);
+      const hasOutage = watch.snapshot.health.shards[0]!.findings.some(({ outage }) => outage !== undefined);
+      if (i === 0 || hasOutage !== said.hasOutage) said = { hasOutage, sinceMs: watch.nowMs };
+      const hidden = isFalseAlarm
+        ? 'it warns of a healthy cluster'
+        : (findHidden(frame, watch, lackedSince) ?? findWrongOutage(frame, watch, said.sinceMs));
       if (hidden !== null)
         expect.fail(`seed ${seed}, after ${steps.join(', ')}: ${hidden}\n${frame.join('\n')}`);
     }
@@ -135,13 +166,13 @@ function playSeed(setup: Setup, seed: number): 'green' | 'warning' {
   pass(10, true);
   for (const step of tellStory(watch, rng, setup)) {
     steps.push(step);
-    pass(rng.pick([2, 10, 14]));
+    pass(rng.pick([2, 10, 26]));
   }
   pass(15);
   return frame[0]!.startsWith(' ●') ? 'green' : 'warning';
 }
 
-test.for(setups)('no frame hides a lost or missing write: $mode $options', (setup) => {
+test.for(setups)('no frame hides a lost, missing or blocked write: $mode $options', (setup) => {
   const ends = Array.from({ length: 5 }, (_, seed) => playSeed(setup, seed));
   // A screen that always warned would hide nothing either.
   expect(ends).toContain('green');

@@ -66,7 +66,8 @@ describe('the first line', () => {
 
   test('all is well', () => {
     expect(said(healthy(3, 10, 0))).toEqual(['n1 leads epoch 1@n1, all followers are up to date']);
-    expect(said(healthy(1, 10, 0))).toEqual(['n1 leads epoch 1@n1, alone']);
+    const alone = node('n1', { replicas: [at(10, { role: 'leader', settings: { sync: 'none' } })] });
+    expect(said(sample({ nodes: [alone] }))).toEqual(['n1 leads epoch 1@n1, alone']);
   });
 
   test('the worst first', () => {

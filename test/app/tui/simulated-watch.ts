@@ -15,6 +15,7 @@ export const probeMs = 200;
 export interface Write {
   readonly key: string;
   readonly value: string;
+  readonly sentMs: number;
   acknowledgedMs: number | null;
   /** The values of writes that may replace it, because their nodes knew of it. */
   readonly successors: string[];
@@ -60,7 +61,13 @@ export class SimulatedWatch {
   }
 
   put(key: string, node: string): void {
-    const write: Write = { key, value: `v${this.writes.length}`, acknowledgedMs: null, successors: [] };
+    const write: Write = {
+      key,
+      value: `v${this.writes.length}`,
+      sentMs: this.nowMs,
+      acknowledgedMs: null,
+      successors: [],
+    };
     for (const earlier of this.writes.filter((one) => one.key === key)) {
       // A leaderless write first reads a quorum, and replaces what it finds. That read may wait until a cut has healed.
       const { mode, options } = this.#setup;

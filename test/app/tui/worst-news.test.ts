@@ -16,7 +16,9 @@ const listFindings = ({ health }: Snapshot): readonly News[] => health.shards[0]
 const leading = (over: Partial<SingleLeaderStatus>) =>
   node('n1', { replicas: [at(10, { role: 'leader', ...over })] });
 const judgeFollower = (status: SingleLeaderStatus): News =>
-  listFindings(sample({ nodes: [node('n1'), node('n2', { replicas: [status] })] }))[0]!;
+  listFindings(sample({ nodes: [node('n1'), node('n2', { replicas: [status] })] })).find(
+    ({ topic }) => topic !== 'no-writes',
+  )!;
 
 /** A recording of an earlier release has only the text. */
 function readOld({ level, text }: News): News {
@@ -72,11 +74,15 @@ test.for([
   ['acknowledged writes may be gone with a disk', noteLoss({ unseen: ['n2.2'] })],
   ['changes of n2 may be lost', strandedAtNode],
   ['the safety catch may shut n2 down', warnOfCatch()],
-  ['n1 waits for a majority', listFindings(sample({ nodes: [leading({ established: false })] }))[0]!],
   ['n2 stays out', judgeFollower(at(10, { keptOut: true }))],
 ] as const)('without room, a finding becomes "%s"', ([brief, finding]) => {
   expect(fitFindings([finding], 0, ' ').line).toBe(brief);
   expect(fitFindings([readOld(finding)], 0, ' ').line).toBe(brief);
+});
+
+test('a wording that only earlier releases had gets its short form', () => {
+  const text = 'n1 waits for a majority to confirm its epoch and its members';
+  expect(readOld({ level: 'bad', text }).brief).toBe('n1 waits for a majority');
 });
 
 test('a finding without a short form is cut, and the others are counted', () => {

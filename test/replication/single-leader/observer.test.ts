@@ -201,6 +201,7 @@ describe('without a leader', () => {
         level: 'bad',
         node: null,
         text: 'no leader: writes are refused',
+        outage: 'no leader',
         topic: 'no-leader',
         brief: 'no leader',
         next: 'promote n2',

@@ -1,6 +1,6 @@
 import { connectivityUnder, type Connectivity } from '../../../faults/connectivity.ts';
 import type { ActiveFault } from '../../../faults/fault.ts';
-import { decodeFault, judgeFlow } from '../../../faults/faults.ts';
+import { decodeFault } from '../../../faults/faults.ts';
 import { isFaultStart, listEndedFaults, type ClusterEvent } from '../../../model/event.ts';
 import {
   endsProcess,
@@ -20,6 +20,7 @@ import type { NodeState, ShownReplica } from '../../../replication/status/observ
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { findLag } from '../../../faults/lag.ts';
+import { delaysConfirmations, findObstacleAt } from '../../../snapshot/write-obstacle.ts';
 
 /** The state of one shard at a moment of the past. Events give the exact times, and snapshots the roles that have no event. */
 export class ReplayedCluster {
@@ -134,39 +135,25 @@ export class ReplayedCluster {
     );
   }
 
+  /** `withoutLate`: as if no node that lags ever confirmed a write. */
   #findObstacleAt(node: NodeId, withoutLate = false): WriteObstacle | null {
-    const members = this.#members;
-    const { cutBy } = (this.#links ??= connectivityUnder(members, this.#faults, this.#spec.engine));
-    const answers = judgeFlow(this.#faults, { from: clientEndpoint, to: node, direction: 'back' });
-    if (cutBy(clientEndpoint, node).length > 0 || answers.state !== 'pass') return { why: 'clients cut off' };
-    const isFull = (id: NodeId): boolean =>
-      this.#faults.some(
-        ({ params }) => params.kind === 'disk' && params.trouble === 'full' && params.node === id,
-      );
-    if (isFull(node)) return { why: 'disk full' };
-    const lagHoldsAnswers = this.#lagging(this.#options).by === 'link' || this.#options['ack'] === 'applied';
-    const isHeld = (id: NodeId): boolean => {
-      const lag = findLag(this.#faults, id, true);
-      return lagHoldsAnswers && lag !== null && (withoutLate || lag.params.delayMs === null);
-    };
-    const alive = members.filter((id) => id !== node && this.states.get(id) !== 'killed');
-    const heard = alive.filter(
-      (id) =>
-        this.states.get(id) === 'running' &&
-        !isFull(id) &&
-        cutBy(node, id).length + cutBy(id, node).length === 0,
-    );
-    const reached = heard.filter((id) => !isHeld(id));
-    const situation = {
-      node,
-      members,
-      alive,
-      heard,
-      reached,
+    const isHeld = delaysConfirmations(this.#lagging(this.#options).by, this.#options);
+    const obstacle = findObstacleAt(node, {
+      page: this.#descriptor.fields.page,
+      states: this.states,
+      faults: this.#faults,
+      links: (this.#links ??= connectivityUnder(this.#members, this.#faults, this.#spec.engine)),
+      clients: [clientEndpoint],
       options: this.#options,
-      replica: this.#replica,
-    };
-    return this.#descriptor.fields.page.findWriteObstacle?.(situation) ?? null;
+      replicas: { [node]: this.#replica },
+      measureLag: (id) => {
+        const lag = isHeld ? findLag(this.#faults, id, true) : null;
+        if (lag === null) return 0;
+        return withoutLate ? Infinity : (lag.params.delayMs ?? Infinity);
+      },
+    });
+    // replab cannot tell whether a user's program asks for confirmations.
+    return obstacle?.isOptIn === true ? null : obstacle;
   }
 }
 

@@ -11,6 +11,7 @@ import type { ModeFields } from '../../status/observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import { wordOption } from '../../options/shared-options.ts';
 import { leaderlessFields, missingWritesGauge, sketchStaleness } from '../fields.ts';
+import { describeMissedQuorum } from '../findings.ts';
 import { leaderless } from '../mode.ts';
 import { findOptionsMistake, leaderlessSettings } from '../settings.ts';
 import { QuorumObserver } from './observer.ts';
@@ -60,8 +61,10 @@ const quorumOptions: readonly OptionSpec[] = [
 const quorumFields: ModeFields = {
   page: {
     gauges: [missingWritesGauge, createGauge('Keys with siblings at each node', 'keys', ['siblings'])],
-    findWriteObstacle: ({ options, members, reached }) =>
-      reached.length + 1 < leaderlessSettings(options, members).w ? { why: 'no write quorum' } : null,
+    findWriteObstacle: ({ options, members, reached }) => {
+      const { w } = leaderlessSettings(options, members);
+      return reached.length + 1 < w ? describeMissedQuorum(w, reached.length + 1) : null;
+    },
   },
   picture: { sketch: (replica) => ({ ...sketchStaleness(replica), notes: [] }) },
   cluster: {},

@@ -23,6 +23,7 @@ import {
   type RegionNode,
   type RegionRound,
 } from './regions.ts';
+import { noLeaderFinding } from '../../single-leader/observer/leadership-findings.ts';
 import { countLacking } from '../../causality/version-vector.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
@@ -35,7 +36,7 @@ export function listRegionFindings(round: RegionRound, data: ComparedData): read
   const { answered, regions, leaders, settings } = round;
   const found: ReportedFinding[] = [];
   if (leaders.length === 0)
-    found.push({ level: 'bad', node: null, text: 'no region has a leader', topic: 'no-leader', next: null });
+    found.push({ ...noLeaderFinding(null), text: 'no region has a leader: writes are refused' });
   found.push(...listDivergedFindings(data, findDivergence(answered)?.difference ?? null));
 
   for (const { name, nodes, leader, offline } of regions) {

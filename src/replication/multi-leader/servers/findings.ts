@@ -16,8 +16,16 @@ export function listMeshFindings(round: MeshRound, data: ComparedData): readonly
   const { answered } = round;
   const { contents, difference } = compareMesh(round);
   const found: ReportedFinding[] = [];
+  const outage = 'no node answers';
   if (answered.length === 0)
-    found.push({ level: 'bad', node: null, text: 'no node answers', topic: 'no-node', next: null });
+    found.push({
+      level: 'bad',
+      node: null,
+      text: `${outage}: writes are refused`,
+      topic: 'no-node',
+      outage,
+      next: null,
+    });
   for (const { id, status } of answered) {
     const halted = status.sources.find(({ halt }) => halt !== null);
     if (halted === undefined) continue;

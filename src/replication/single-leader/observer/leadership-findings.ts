@@ -6,7 +6,13 @@
  */
 import { count, someOf } from '../../../lib/text.ts';
 import { diskOf, type NodeId } from '../../node-id.ts';
-import type { ReportedFinding, SeenNode, HealthFinding } from '../../status/observer.ts';
+import {
+  bringBack,
+  listDown,
+  type ReportedFinding,
+  type SeenNode,
+  type HealthFinding,
+} from '../../status/observer.ts';
 import { compareEpochs, formatEpoch } from '../../log/position.ts';
 import { findElectorate } from '../operator/electorate.ts';
 import { isAutomatic } from '../failover-options.ts';
@@ -63,8 +69,11 @@ function findBlockedLeader(
 ): readonly ReportedFinding[] {
   const why = whyNotServing(status);
   if (why === null) return [];
-  const brief = `${id} ${status.established ? 'has no lease and acknowledges no writes' : 'waits for a majority'}`;
-  return [{ ...badFinding(`${id} ${why}`, findLostMajority(cluster)?.next ?? null), brief }];
+  const next = findLostMajority(cluster)?.next ?? null;
+  const [text, brief] = status.established
+    ? [`${id} ${why}`, `${id} has no lease and acknowledges no writes`]
+    : [`writes are blocked: ${id} ${why}`, 'writes are blocked'];
+  return [{ ...badFinding(text, next), brief, topic: 'no-writes', outage: 'no majority' }];
 }
 
 /**
@@ -149,7 +158,7 @@ function describeVacancy(
     return status.settingsAt > 0 && status.stopped === null && !isBarred;
   });
   if (!isAutomatic(successor?.status.settings['failover']) || eligible.length === 0)
-    return findShootout(cluster) ?? noLeaderFinding('writes are refused', promote);
+    return findShootout(cluster) ?? noLeaderFinding(promote);
 
   const standing = eligible.filter(({ status }) => status.candidate).map(({ id }) => id);
   const doing =
@@ -192,17 +201,6 @@ function findLostMajority(cluster: SeenLeadership): ReportedFinding | null {
   );
 }
 
-function listDown(nodes: readonly SeenNode[]): readonly string[] {
-  return nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
-}
-
-function bringBack(nodes: readonly SeenNode[]): EncodedAdvice | null {
-  const down = listDown(nodes);
-  const paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
-  if (down.length > 0) return encodeAdvice('start', [down]);
-  return paused.length > 0 ? encodeAdvice('resume', [paused]) : null;
-}
-
 /** The finding if other nodes than the newest leader still lead. */
 function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): readonly ReportedFinding[] {
   const old = answered
@@ -234,8 +232,9 @@ function badFinding(text: string, next: EncodedAdvice | null): ReportedFinding {
   return { level: 'bad', node: null, text, next };
 }
 
-export function noLeaderFinding(reason: string, next: EncodedAdvice | null): ReportedFinding {
-  return { ...badFinding(`no leader: ${reason}`, next), topic: 'no-leader', brief: 'no leader' };
+export function noLeaderFinding(next: EncodedAdvice | null): ReportedFinding {
+  const finding = badFinding('no leader: writes are refused', next);
+  return { ...finding, topic: 'no-leader', brief: 'no leader', outage: 'no leader' };
 }
 
 const electionKinds = ['election-runs', 'too-few-voters', 'leaders-shot'] as const;
@@ -247,7 +246,8 @@ export function electionFinding(
   reason: string,
   next: EncodedAdvice | null,
 ): ReportedFinding {
-  return { ...noLeaderFinding(reason, next), kind, reason };
+  const finding = noLeaderFinding(next);
+  return { ...finding, text: `${finding.text}; ${reason}`, kind, reason };
 }
 
 /** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */

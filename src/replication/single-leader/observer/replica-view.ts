@@ -4,6 +4,7 @@ import { epochView, positionView, type EpochView, type PositionView } from '../.
 import { formatEpoch, formatPosition } from '../../log/position.ts';
 import type { NodeId } from '../../node-id.ts';
 import { listJoinTroubles, type JoinView } from './join-view.ts';
+import type { SyncRuleView, WriteRefusal } from '../servers/status.ts';
 import type { Role, SingleLeaderStatus } from '../status.ts';
 import type { LagView, ShortfallView } from './view.ts';
 
@@ -38,6 +39,9 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly errant?: string;
   /** Only for a database server: a kill can lose commits that it has acknowledged, as with `synchronous_commit=off`. */
   readonly losesAtKill?: true;
+  /** Only for a database server that leads, if it tells them. */
+  readonly syncRule?: SyncRuleView;
+  readonly refusal?: WriteRefusal;
   /** Null while a leader answers, and if the replica is not known to lack anything. Older recordings lack this field. */
   readonly shortfall?: ShortfallView | null;
 }

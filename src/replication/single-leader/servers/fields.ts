@@ -13,6 +13,7 @@ import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
 import { formatDistance } from '../../status/distance.ts';
+import { findServerObstacle } from './write-obstacle.ts';
 import { createServerLossFinder } from './write-outcome.ts';
 
 const branchShape = objectShape({
@@ -37,25 +38,13 @@ export function createServerFields(
     readonly formatPosition?: (offset: number) => string;
   } = {},
 ): ModeFields {
-  const adaptLagField = (field: ReplicaField): ReplicaField => {
-    const [behindColumn, durationColumn] = field.screen!;
-    return {
-      ...field,
-      cell: (replica) => describeLag(replica, unit, true),
-      screen: [
-        {
-          ...behindColumn!,
-          means: `how many ${unit === 'entry' ? 'entries' : `${unit}s`} of the leader's log the node lacks`,
-          width: 8,
-          cell: (replica) => describeLag(replica, unit, false),
-        },
-        durationColumn!,
-      ],
-    };
-  };
   return {
     ...singleLeaderFields,
-    page: { ...createLeaderPage(pluralOf(unit)), createLossFinder: createServerLossFinder },
+    page: {
+      ...createLeaderPage(pluralOf(unit)),
+      createLossFinder: createServerLossFinder,
+      findWriteObstacle: (situation) => findServerObstacle(situation, hasOptInSync),
+    },
     picture: {
       ...createLeaderPicture(unit, hasOptInSync),
       formatPosition,
@@ -66,9 +55,20 @@ export function createServerFields(
     },
     cluster: { ...singleLeaderFields.cluster, branches: branchShape, unit: scalar('string') },
     replica: [
-      ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? adaptLagField(field) : field)),
+      ...singleLeaderFields.replica.map((field) =>
+        field.name === 'lag' ? adaptLagField(field, unit) : field,
+      ),
       { name: 'errant', shape: scalar('string') },
       { name: 'losesAtKill', shape: scalar('boolean') },
+      {
+        name: 'syncRule',
+        shape: objectShape({
+          needed: scalar('number'),
+          connected: scalar('string'),
+          setting: scalar('string'),
+        }),
+      },
+      { name: 'refusal', shape: objectShape({ why: scalar('string'), clause: scalar('string') }) },
     ],
     // With a logical log, no command can make a follower take over.
     recount: (snapshot) =>
@@ -81,6 +81,23 @@ export function createServerFields(
           ? [`${name} ${inForce[name] ?? '?'}`]
           : [],
       ),
+  };
+}
+
+function adaptLagField(field: ReplicaField, unit: string): ReplicaField {
+  const [behindColumn, durationColumn] = field.screen!;
+  return {
+    ...field,
+    cell: (replica) => describeLag(replica, unit, true),
+    screen: [
+      {
+        ...behindColumn!,
+        means: `how many ${unit === 'entry' ? 'entries' : `${unit}s`} of the leader's log the node lacks`,
+        width: 8,
+        cell: (replica) => describeLag(replica, unit, false),
+      },
+      durationColumn!,
+    ],
   };
 }
 

@@ -194,6 +194,8 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     degraded: status.degraded,
     ...(status.losesAtKill === true && { losesAtKill: true }),
     ...(errant !== undefined && { errant }),
+    ...(status.leads && status.syncRule !== undefined && { syncRule: status.syncRule }),
+    ...(status.leads && status.refusal !== undefined && { refusal: status.refusal }),
   };
 }
 
@@ -391,8 +393,8 @@ function describeVacancy(
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
   const start = down.length === 0 ? null : encodeAdvice('start', [down]);
   const { failover } = options;
-  if (failover === undefined || promote === null) return noLeaderFinding('writes are refused', start);
-  if (failover === 'manual') return noLeaderFinding('writes are refused', promote);
+  if (failover === undefined || promote === null) return noLeaderFinding(start);
+  if (failover === 'manual') return noLeaderFinding(promote);
   const needed = failover === 'naive' ? 1 : majorityOf(nodes.length);
   if (answered.length >= needed)
     return electionFinding(

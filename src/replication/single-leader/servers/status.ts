@@ -2,6 +2,22 @@ import type { LogPoint } from '../../log/log-point.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
+/** The followers for which a commit waits, by the settings of the server itself. */
+export interface SyncRuleView {
+  readonly needed: number;
+  /** The server's names for the followers that count and are connected. A node of replab's own clusters has its id. */
+  readonly connected: readonly string[];
+  /** The setting and its value, as a clause. */
+  readonly setting: string;
+}
+
+export interface WriteRefusal {
+  /** A few words, such as `out of memory`. */
+  readonly why: string;
+  /** The same as a clause without the node's name. */
+  readonly clause: string;
+}
+
 /** The status of one database server, from a direct probe. */
 export interface ServerStatus extends ReplicaStatus {
   /** The server takes writes as a leader. */
@@ -38,6 +54,10 @@ export interface ServerStatus extends ReplicaStatus {
   readonly copy: { readonly bytes: number; readonly totalBytes: number } | null;
   /** A leader acknowledges writes although fewer followers have them than `sync` asks for. */
   readonly degraded: boolean;
+  /** Only for a server that can tell for which followers its commits wait. */
+  readonly syncRule?: SyncRuleView;
+  /** Why the server rejects every write while it leads. */
+  readonly refusal?: WriteRefusal | undefined;
   /** Under its settings, a kill can take its last commits, and its offset after a start does not show that. */
   readonly losesAtKill?: boolean;
   /** A server that leads again goes on with its old branch, and a new leader may not begin one. So offsets repeat. */

@@ -120,7 +120,7 @@ test.for<readonly [contents: string, difference: string, Differences, ModeOption
 });
 
 test.for<readonly [findings: readonly string[], Differences, ModeOptions?]>([
-  [['no region has a leader'], { n1: null, n2: null, n3: null, n4: null }],
+  [['no region has a leader: writes are refused'], { n1: null, n2: null, n3: null, n4: null }],
   [['the region eu has no leader > promote n2'], { n1: null, n3: following }],
   [['us is offline > online us'], {}, { offline: 'n3' }],
   [['the home of b is moving, so its writes wait > home'], {}, { homes: 'a:eu,b:-7' }],

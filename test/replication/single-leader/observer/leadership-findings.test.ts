@@ -16,7 +16,8 @@ function findAlarms(...rounds: readonly Round[]) {
 }
 
 const refused = 'bad: no leader: writes are refused';
-const waiting = 'bad: no leader: the followers wait for the election timeout -> wait leader';
+const waiting =
+  'bad: no leader: writes are refused; the followers wait for the election timeout -> wait leader';
 const voter = (id: string, over: Fields = {}) =>
   followerOf(id, 9, { settings: { failover: 'quorum' }, ...over });
 
@@ -49,12 +50,12 @@ describe('without a leader', () => {
     [
       'one candidate',
       [naive('n2', candidate), naive('n3')],
-      'bad: no leader: n2 tries to take over -> wait leader',
+      'bad: no leader: writes are refused; n2 tries to take over -> wait leader',
     ],
     [
       'two candidates',
       [naive('n2', candidate), naive('n3', candidate)],
-      'bad: no leader: n2 n3 try to take over -> wait leader',
+      'bad: no leader: writes are refused; n2 n3 try to take over -> wait leader',
     ],
   ])('%s', ([, round, ...findings]) => {
     expect(findAlarms(round).map(formatFinding)).toEqual(findings);
@@ -103,7 +104,7 @@ describe('an election that lacks votes names the missing voters', () => {
     ['not yet voters', [silent('n1'), wiped('n2'), onlyN3], 'n1 and n2 cannot vote -> start n1'],
   ])('%s', ([, round, cause]) => {
     expect(findAlarms(round).map(formatFinding)).toEqual([
-      `bad: no leader: an election needs 2 votes, but ${cause}`,
+      `bad: no leader: writes are refused; an election needs 2 votes, but ${cause}`,
     ]);
   });
 });
@@ -111,8 +112,8 @@ describe('an election that lacks votes names the missing voters', () => {
 test.for([
   [
     { established: false },
-    'n1 waits for a majority to confirm its epoch and its members',
-    'n1 waits for a majority',
+    'writes are blocked: n1 waits for a majority to confirm its epoch and its members',
+    'writes are blocked',
   ],
   [
     { lease: false },
@@ -121,7 +122,7 @@ test.for([
   ],
 ] as const)('a leader with %j cannot serve', ([over, text, brief]) => {
   expect(findAlarms([leaderOf('n1', 9, over)])).toEqual([
-    { level: 'bad', node: null, text, brief, next: null },
+    { level: 'bad', node: null, text, brief, next: null, topic: 'no-writes', outage: 'no majority' },
   ]);
 });
 
@@ -163,7 +164,7 @@ describe('leaders that were shot by the safety catch', () => {
     [
       'two of them would shoot again',
       [n1, n2],
-      'bad: no leader: n1 and n2 shut each other down when they meet, so start only n2 -> start n2',
+      'bad: no leader: writes are refused; n1 and n2 shut each other down when they meet, so start only n2 -> start n2',
     ],
     ['one would not', [{ ...n1, role: 'follower' }, n2], refused],
     [

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import type { SeenEvent } from '../../../../src/replication/events/event.ts';
-import type { WriteSituation } from '../../../../src/replication/status/mode-page.ts';
 import { createLeaderPage } from '../../../../src/replication/single-leader/observer/page.ts';
 
 const page = createLeaderPage('entries');
@@ -35,26 +34,4 @@ test.for<readonly [what: string, at: string, events: readonly object[], how: str
 
 test('a replica leads if its role says so', () => {
   expect(['leader', 'follower'].map((role) => page.isLeading!({ role }))).toEqual([true, false]);
-});
-
-const missing = { why: 'synchronous follower missing' };
-const minReplicas = { 'min-replicas': '1', 'election-timeout': '3s' };
-
-test.for<
-  readonly [options: WriteSituation['options'], situation: Partial<WriteSituation>, obstacle: object | null]
->([
-  [{ sync: 'none' }, {}, null],
-  [{ sync: 'none' }, { replica: { lease: false } }, { why: 'leader without lease' }],
-  [{ sync: '1' }, { reached: ['n2'] }, null],
-  [{ sync: '1' }, {}, missing],
-  [{ sync: 'n3' }, { reached: ['n2'] }, missing],
-  [{ sync: 'n1' }, { reached: ['n2'] }, null],
-  [{ sync: 'majority' }, {}, { why: 'no majority' }],
-  [{ sync: '1', 'on-sync-lost': 'degrade', 'sync-timeout': '4s' }, {}, { ...missing, forMs: 4000 }],
-  [minReplicas, { alive: ['n2'], heard: ['n2'] }, null],
-  [minReplicas, { alive: ['n2'] }, { why: 'too few followers', afterMs: 3000 }],
-  [minReplicas, {}, { why: 'too few followers', afterMs: 0 }],
-])('the obstacle to writes at n1 under %j, with %j', ([options, situation, obstacle]) => {
-  const alone = { node: 'n1', members: ['n1', 'n2', 'n3'], alive: [], reached: [], heard: [], replica: {} };
-  expect(page.findWriteObstacle!({ ...alone, options, ...situation })).toEqual(obstacle);
 });

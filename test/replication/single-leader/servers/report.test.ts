@@ -153,7 +153,7 @@ describe('a server has one finding, and its troubles in single words', () => {
 
 describe('without a leader', () => {
   const refused = 'writes are refused';
-  const waiting = 'the followers wait for a failover -> wait leader';
+  const waiting = `${refused}; the followers wait for a failover -> wait leader`;
 
   test.for<readonly [failover: string | null, round: Round, finding: string]>([
     [null, ['killed', 'stopped', follower], `${refused} -> start n1,n2`],
@@ -161,7 +161,11 @@ describe('without a leader', () => {
     ['manual', ['paused', copying], refused],
     ['naive', ['killed', 'killed', follower], waiting],
     ['quorum', ['killed', follower, follower], waiting],
-    ['quorum', ['killed', 'paused', follower], 'a failover needs 2 nodes, and 1 of 3 answer -> start n1'],
+    [
+      'quorum',
+      ['killed', 'paused', follower],
+      `${refused}; a failover needs 2 nodes, and 1 of 3 answer -> start n1`,
+    ],
   ])('under failover %s, row %#', ([failover, round, finding]) => {
     const { findings } = look(round, { options: failover === null ? {} : { failover } });
     expect(findings.filter(({ node }) => node === null).map(formatFinding)).toEqual([

@@ -1,0 +1,32 @@
+/** Reads from INFO whether a Redis master rejects all writes, with the error NOREPLICAS, OOM or MISCONF. */
+import { count } from '../../lib/text.ts';
+import type { WriteRefusal } from '../../replication/single-leader/servers/status.ts';
+import type { RedisInfo } from './info.ts';
+
+/** `readSetting` gives null if the server hides its configuration. It is called only if INFO shows a problem that depends on one. */
+export async function findRedisRefusal(
+  info: RedisInfo,
+  readSetting: (name: string) => Promise<string | null>,
+): Promise<WriteRefusal | undefined> {
+  const readNumber = (name: string): number => Number(info.get(name) ?? 0);
+
+  // INFO has this field only while `min-replicas-to-write` is at least 1.
+  if (info.has('min_slaves_good_slaves')) {
+    const good = readNumber('min_slaves_good_slaves');
+    const needed = Number((await readSetting('min-replicas-to-write')) ?? 1);
+    const clause = `needs ${count(needed, 'follower')} for min-replicas-to-write, and has ${good}`;
+    if (good < needed) return { why: 'too few followers', clause };
+  }
+
+  const usedBytes = readNumber('used_memory') - readNumber('mem_not_counted_for_evict');
+  const isFull = readNumber('maxmemory') > 0 && usedBytes > readNumber('maxmemory');
+  if (isFull && info.get('maxmemory_policy') === 'noeviction')
+    return { why: 'out of memory', clause: 'has reached maxmemory, and evicts no keys' };
+
+  const cannotSave =
+    info.get('rdb_last_bgsave_status') === 'err' &&
+    (await readSetting('stop-writes-on-bgsave-error')) === 'yes' &&
+    (await readSetting('save')) !== '';
+  const hasDiskError = cannotSave || info.get('aof_last_write_status') === 'err';
+  return hasDiskError ? { why: 'disk error', clause: 'cannot save its data to disk' } : undefined;
+}

@@ -1,0 +1,45 @@
+/**
+ * Says why a database server that leads cannot get writes acknowledged. Its own word counts more than replab's options,
+ * because a user can change its settings, and an attached server has no options.
+ *
+ * For example, after `ALTER SYSTEM SET synchronous_standby_names = 'gone'`, every commit of PostgreSQL waits, although
+ * the option `sync` is `none` and all followers are up to date.
+ */
+import type { WriteObstacle, WriteSituation } from '../../status/mode-page.ts';
+import type { LogReplicaReport } from '../observer/replica-view.ts';
+import { describeSyncWait, findSyncObstacle, syncFollowerMissing } from '../observer/write-obstacle.ts';
+import { readSettings } from '../settings.ts';
+
+/** `hasOptInSync`: the option `sync` holds only for the clients that ask for it. */
+export function findServerObstacle(situation: WriteSituation, hasOptInSync: boolean): WriteObstacle | null {
+  const { node, members, reached, replicas } = situation;
+  const { refusal, syncRule } = (replicas[node] ?? {}) as Partial<LogReplicaReport>;
+  if (refusal != null)
+    return { why: refusal.why, text: `writes are refused: ${node} ${refusal.clause}`, isInternal: true };
+
+  const confirming = reached.filter((id) => replicas[id] === undefined || replicas[id]['leader'] === node);
+  const byOptions = findSyncObstacle(situation, confirming);
+  if (hasOptInSync) return predictRefusal(situation) ?? (byOptions && limitToOptIn(byOptions));
+  if (syncRule == null) return byOptions;
+
+  // A leader still lists a follower for a while after their link is cut.
+  const connected = syncRule.connected.filter((name) => !members.includes(name) || reached.includes(name));
+  if (connected.length >= syncRule.needed) return null;
+  const cause = `${node} ${describeSyncWait(syncRule.needed, connected.length)} (${syncRule.setting})`;
+  return byOptions ?? { why: syncFollowerMissing, text: `writes are blocked: ${cause}`, isInternal: true };
+}
+
+/**
+ * With `min-replicas`, Redis refuses writes once it misses followers. It sees a closed connection at once, and a silent one
+ * after the timeout. This has no text for `status`, which shows the server's own `refusal` when that time has come.
+ */
+function predictRefusal({ options, alive, heard }: WriteSituation): WriteObstacle | null {
+  const minReplicas = Number(options['min-replicas'] ?? 0);
+  if (heard.length >= minReplicas) return null;
+  const afterMs = alive.length < minReplicas ? 0 : readSettings(options).electionTimeoutMs;
+  return { why: 'too few followers', afterMs };
+}
+
+function limitToOptIn(obstacle: WriteObstacle): WriteObstacle {
+  return { ...obstacle, text: obstacle.text!.replace('writes', 'writes with WAIT'), isOptIn: true };
+}
