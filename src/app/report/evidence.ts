@@ -3,6 +3,7 @@ import { listNotes } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
 import type { TimeRange } from '../page/page-data.ts';
 import { listWitnessed } from './contradictions.ts';
+import { listDowntime } from './downtime.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';
 import { isDuring, type TimedOperation } from './operations.ts';
@@ -36,7 +37,10 @@ export function gatherEvidence(
       mode.hasOneLead === true
         ? listSplitBrains(spans, spec.shards).map((one) => noteRefusals(one, operations))
         : [],
-    outages: mode.hasOneLead === true ? listOutages(spans, recording, spec.shards) : [],
+    outages: listDowntime(
+      recording,
+      mode.hasOneLead === true ? listOutages(spans, recording, spec.shards) : [],
+    ),
     divergences: listDivergences(recording),
     silences: spans.filter(({ kind }) => kind === 'silent'),
     violations: [...judged].flatMap(([index, one]) =>

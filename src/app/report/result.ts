@@ -8,6 +8,7 @@ import { isSiblings } from '../../verify/history/value.ts';
 import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
 import { printAmount, printCount } from '../page/wording.ts';
 import { sayTimestamp } from './conflicts.ts';
+import { noLeader, type Downtime } from './downtime.ts';
 import type { TellingMessage } from './message-labels.ts';
 import { isDuring, nameReads, type TimedOperation } from './operations.ts';
 import {
@@ -20,7 +21,7 @@ import {
   sayValue,
   sayWrite,
 } from './plain-words.ts';
-import type { NamedRange, NodeSpan, Outage, SplitBrain } from './spans.ts';
+import type { NamedRange, NodeSpan, SplitBrain } from './spans.ts';
 import { sayStaleRead } from './stale-reads.ts';
 import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 
@@ -37,7 +38,7 @@ export interface RunEvidence {
   readonly telling: readonly (readonly [RecordedMessage, TellingMessage])[];
   readonly hasLeaders: boolean;
   readonly splitBrains: readonly SplitBrain[];
-  readonly outages: readonly Outage[];
+  readonly outages: readonly Downtime[];
   readonly divergences: readonly NamedRange[];
   readonly silences: readonly NodeSpan[];
   /** The findings of checkers, each at the time of its last operation. */
@@ -284,16 +285,22 @@ function tellSilence({ silences }: RunEvidence): News {
   ];
 }
 
+/** A downtime that never ended is worse news than a longer one that did. */
 function tellOutages({ outages }: RunEvidence): News {
-  const longest = findLongest(outages);
-  if (longest === undefined) return null;
-  const { shard, next, fromMs, toMs } = longest;
+  const worst = findLongest(outages.filter(({ recovery }) => recovery === 'never')) ?? findLongest(outages);
+  if (worst === undefined) return null;
+  const { shard, causes, next, recovery, fromMs, toMs } = worst;
   const who = shard === null ? 'the cluster' : `shard ${shard}`;
+  const time = `${recovery === 'recovered' ? '' : 'at least '}${sayElapsed(toMs - fromMs)}`;
+  const downtime =
+    causes.join() === noLeader
+      ? `${who} had no leader for ${time}`
+      : `${who} could acknowledge no write for ${time} (${causes.join(', then ')})`;
+  if (recovery === 'never') return ['bad', `${downtime}, and never recovered`];
+
   const until = next === null ? '' : `, until ${next} took over`;
   const among = outages.length > 1 ? ` (the longest of ${outages.length} such times)` : '';
-  // Without a successor, the time ends only because the records do.
-  const bound = next === null ? 'at least ' : '';
-  return ['warn', `${who} had no leader for ${bound}${sayElapsed(toMs - fromMs)}${until}${among}`];
+  return ['warn', `${downtime}${until}${among}`];
 }
 
 /** The diagram warns of two leaders, also if that lasts only until the old one has heard of the new one. */

@@ -23,7 +23,7 @@ export type NodeSpan = NamedRange &
   Pick<LaneSpan, 'kind'> & { readonly node: string; readonly shard: number; readonly epoch?: string };
 
 /** A time without a leader. `shard` is null in a cluster with one shard, and `next` if no node took over. */
-export type Outage = NamedRange & { readonly shard: number | null; readonly next: string | null };
+export type Outage = TimeRange & { readonly shard: number | null; readonly next: string | null };
 
 /** `restarted`: the old leader whose restart began this time. */
 export type SplitBrain = NamedRange & { readonly restarted?: string };
@@ -223,12 +223,10 @@ export function listOutages(
       const next = own.find(({ toMs }) => toMs > fromMs);
       const toMs = Math.min(next?.fromMs ?? endMs, breaks.find(({ tMs }) => tMs >= fromMs)?.tMs ?? endMs);
       if (toMs <= fromMs) return [];
-      const text = `no leader${shards > 1 ? ` of shard ${shard}` : ''} for ${sayElapsed(toMs - fromMs)}`;
       return [
         {
           fromMs,
           toMs,
-          text,
           shard: shards > 1 ? shard : null,
           next: next?.fromMs === toMs ? next.node : null,
         },

@@ -132,7 +132,7 @@ test('a failover has its time without a leader, `down` has none, and no "0 lost"
   const { result } = await tell('single-leader', ['bob write x 1 n2 2@n2/3'], events);
   expect(result.text).toBe('The cluster had no leader for 700 ms, until n2 took over.');
   const lasting = await tell('single-leader', ['bob read x - n2'], events.slice(0, 2));
-  expect(lasting.result.text).toContain('no leader for at least');
+  expect(lasting.result.text).toMatch(/no leader for at least .*, and never recovered/);
 });
 
 test('last-write-wins shows both timestamps, and an older event marks no write as lost', async () => {
@@ -373,3 +373,43 @@ test.for([
     expect(timeline.totals).toContainEqual({ name: 'lost writes', value: `at least ${lost}` });
   },
 );
+
+/** Snapshots at these times, each with the reason for which no write can be acknowledged. */
+function seeOutages(...seen: readonly (readonly [tMs: number, outage?: string])[]) {
+  const snapshots = seen.map(([tMs, outage]) => ({
+    schema: 'replab.snapshot/1',
+    tMs,
+    phase: 'ready',
+    nodes: [],
+    options: {},
+    divergence: { state: 'equal' },
+    health: { notes: [], shards: [{ findings: [{ outage }] }] },
+  }));
+  return { snapshots };
+}
+
+const waits = 'synchronous follower missing';
+const killN3: Happened = [2000, 'n3', 'killed'];
+
+test.for<readonly [events: readonly Happened[], seen: ReturnType<typeof seeOutages>, text: string]>([
+  [[first, killN3], seeOutages([1000], [2100, waits], [2500, waits], [5000]), `for 3 s (${waits}).`],
+  [[first, killN3], seeOutages([2100, waits]), `for at least 18 s (${waits}), and never recovered.`],
+  [
+    [first, killN3, [4000, null, 'down']],
+    seeOutages([2100, waits]),
+    `for at least 2 s (${waits}), and never recovered.`,
+  ],
+  [
+    [first, killN3, [4000, null, 'reset']],
+    seeOutages([2100, waits], [4100, 'no node running'], [4200, waits], [6000]),
+    `for at least 2 s (${waits}).`,
+  ],
+  [
+    [first, [200, 'n1', 'killed'], second],
+    seeOutages([300, 'no leader'], [1000, waits]),
+    `for at least 19.8 s (no leader, then ${waits}), and never recovered.`,
+  ],
+])('blocked writes count as downtime, case %#', async ([events, seen, text]) => {
+  const { result } = await tell('single-leader', [], events, [], seen);
+  expect(result.text).toBe(`The cluster could acknowledge no write ${text}`);
+});
