@@ -7,7 +7,7 @@ export function encodeReply(value: Reply, version: RespVersion): string {
     case 'simple':
       return value === ok ? '+OK\r\n' : `+${encodeUtf8(joinLines(value.text))}\r\n`;
     case 'error':
-      return `-${encodeUtf8(joinLines(value.text))}\r\n`;
+      return `-${encodeUtf8(joinLines(truncateError(value.text)))}\r\n`;
     case 'integer':
       return `:${value.value}\r\n`;
     case 'bulk':
@@ -49,6 +49,18 @@ function encodeUtf8(text: string): string {
 
 function encodeArray(items: readonly RespValue[], version: RespVersion): string {
   return items.reduce((text, item) => text + encodeReply(item, version), `*${items.length}\r\n`);
+}
+
+const maxErrorLength = 2000;
+
+/**
+ * An error can quote megabytes of input, as in `near "aaa…aaa": syntax error`. A client drops the connection at so long a
+ * line, and then cannot know that the command was refused. The start has the code, and the end often has the reason.
+ * `UNKNOWN` quotes no input, and its causal context must stay whole.
+ */
+function truncateError(text: string): string {
+  if (text.length <= maxErrorLength || text.startsWith('UNKNOWN ')) return text;
+  return `${text.slice(0, maxErrorLength / 2)}…${text.slice(-maxErrorLength / 2)}`;
 }
 
 /** A line break in the text would end the reply too early. */

@@ -12,11 +12,14 @@ const bounds = {
   lineBytes: 64 * 1024,
 };
 
-/** A real Redis has values of up to 512 MB, and collections of any size. */
+/** The longest string of V8. */
+const maxStringBytes = 2 ** 29 - 24;
+
+/** A real Redis has values of up to 512 MB, errors that quote them, and collections of any size. */
 const redisBounds = {
   ...bounds,
-  /** The longest string of V8. */
-  bulkBytes: 2 ** 29 - 24,
+  bulkBytes: maxStringBytes,
+  lineBytes: maxStringBytes,
   items: 2 ** 32 - 1,
   replyBytes: 2 ** 31,
 };
@@ -81,7 +84,7 @@ export class RespReplyParser {
   }
 
   #readLine(): Step {
-    const line = takeLine(this.#feed, bounds.lineBytes, 'utf8');
+    const line = takeLine(this.#feed, this.#bounds.lineBytes, 'utf8');
     if (line === null) return null;
     if (line === false) return fault('a line that is too long');
     const rest = line.slice(1);

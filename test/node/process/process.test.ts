@@ -28,6 +28,14 @@ describe('a cluster of node processes', () => {
     expect(report.memory).toBeGreaterThan(1e6);
   });
 
+  test('a long invalid SQL word is refused in a short reply', async () => {
+    const cluster = await testCluster(['n1']);
+    await cluster.start('n1');
+    await cluster.promote('n1');
+    const n1 = await cluster.client('n1');
+    expect(await n1.ask('RL.SQL', 'a'.repeat(100_000))).toMatch(/^-REFUSED sql-.{1,2000}$/);
+  });
+
   test('many clients at once: no increment is lost or seen twice', async () => {
     const cluster = await testCluster(['n1', 'n2'], { sync: '1' });
     for (const id of ['n1', 'n2']) await cluster.start(id);

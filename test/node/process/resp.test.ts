@@ -225,6 +225,22 @@ describe('replies', () => {
     expect(encodeReply({ kind: 'error', text: 'ERR a\r\n+OK' }, 2)).toBe('-ERR a +OK\r\n');
   });
 
+  test('a long error keeps its code and its reason, and a causal context stays whole', () => {
+    const resend = (message: string) => decodeReplies(encodeReply({ kind: 'error', text: message }, 2));
+    expect(resend(`REFUSED sql-error near "${'a'.repeat(70_000)}": syntax error`)).toMatchObject([
+      { value: { text: expect.stringMatching(/^REFUSED sql-error near "a+…a+": syntax error$/) } },
+    ]);
+    const unknown = `UNKNOWN not-replicated - 1 CONTEXT ${'a'.repeat(5000)} it may have happened`;
+    expect(resend(unknown)).toMatchObject([{ value: { text: unknown } }]);
+  });
+
+  test('an error of a real Redis may have any length', () => {
+    const bytes = Buffer.from(`-ERR ${'a'.repeat(70_000)}\r\n`);
+    expect(decode(new RespReplyDecoder('latin1'), bytes, [16_384])).toMatchObject([
+      { value: { kind: 'error' } },
+    ]);
+  });
+
   test.each([
     'hello\r\n',
     ':x\r\n',
