@@ -18,14 +18,17 @@ import { defineCheckOption } from './check-option.ts';
 import { configOption } from './config-option.ts';
 
 /** `--engine`, with these names in help and completion. It parses all engines, so that a command can say why it refuses one. */
-export function offerEngines(names: readonly string[]): Option<string | null> {
+export function offerEngines(
+  names: readonly string[],
+  parse: (given: string) => string = parseEngineWord,
+): Option<string | null> {
   const words = engines.filter(({ name }) => names.includes(name)).flatMap(listEngineWords);
   const option = withCompletion(
     fixedAnd(words, () => listDownloadWords(words)),
     text(
       'ENGINE',
       `the database: ${words.join(', ')}; postgres@18 chooses a version; the default is ${defaultEngine}, which needs no installation`,
-      parseEngineWord,
+      parse,
     ),
   );
   return {

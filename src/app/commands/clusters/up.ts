@@ -12,7 +12,9 @@ import { pushed } from '../shared/streams.ts';
 import type { Style } from '../../../lib/style.ts';
 import { describeVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
-import { startOptions } from './up-options.ts';
+import { engineNames } from '../../../engines/engines.ts';
+import { parseClusterEngine } from '../shared/nearest-cluster.ts';
+import { offerEngines, startOptions } from './up-options.ts';
 import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
 import { describeStartLag } from './start-lag.ts';
 
@@ -36,6 +38,7 @@ export const upCommand = defineCommand({
   readsOptionsFile: true,
   options: withModeFlags({
     ...startOptions,
+    engine: offerEngines(engineNames, parseClusterEngine),
     program: text('COMMAND', 'run this shell command as each node'),
     foreground: flag(
       'stay in the foreground and print events; the cluster stops when this process exits (for CI)',

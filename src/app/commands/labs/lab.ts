@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { defineCommand, labActions, type LabAction, type LabAsked, type ValuesOf } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
-import { parseEngineWord } from '../shared/engine-option.ts';
+import { parseClusterEngine } from '../shared/nearest-cluster.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';
@@ -175,7 +175,7 @@ export function askForLabs(action: LabAction, names: readonly string[], options:
 }
 
 function parseEngines(given: string): string {
-  return given.split(',').map(parseEngineWord).join(',');
+  return given.split(',').map(parseClusterEngine).join(',');
 }
 
 function actionOf(word: string): LabAction {

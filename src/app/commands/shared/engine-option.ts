@@ -13,14 +13,15 @@ export function findModeMisfit(mode: EngineMode, installation: Installation): st
   return mode.findMisfit?.(installation, defaults) ?? null;
 }
 
+/** `SQL Server` and `sql-server` become `sqlserver`. */
+export function normalizeProduct(product: string): string {
+  return product.toLowerCase().replaceAll(/[ _-]/g, '');
+}
+
 /** Accepts `NAME` and `NAME@VERSION`. */
 export function parseEngineWord(given: string): string {
   const { product, version } = readChoice(given);
-  if (
-    [...foreignServers, 'postgis', 'pgvector', 'timescaledb'].includes(
-      product.toLowerCase().replaceAll(/[ _-]/g, ''),
-    )
-  )
+  if ([...foreignServers, 'postgis', 'pgvector', 'timescaledb'].includes(normalizeProduct(product)))
     throw new UsageError(
       `${notOneOf(engineWords).message}. replab does not run ${product}, but \`replab drill --upstream URL\` breaks the connections to a server that you run, and with \`--only lose-reply\` finds retries that write twice`,
     );
