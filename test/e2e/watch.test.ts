@@ -190,29 +190,36 @@ describe('watch, in a terminal', () => {
     await expectEnd(watching, 0, /The cluster c1 goes on/);
   });
 
-  test('Ctrl-Z gives the terminal back and stops, fg comes back', { tags: 'commit' }, async () => {
-    const own = await reused('--nodes', '1');
-    const terminal = openTerminal(
-      ['set -m', `'${process.execPath}' '${bin}' watch`, 'echo stopped $?; read line; fg; echo over $?'].join(
-        '\n',
-      ),
-      { env: own.env },
-    );
-    await terminal.shows('[1 map]');
-    terminal.type('\u001A');
-    await terminal.shows('stopped 148');
-    expect([terminal.isAlternate(), terminal.isCursorShown()]).toEqual([false, true]);
-    terminal.type('go on\r');
-    await until(
-      'the screen again',
-      () => terminal.isAlternate() && terminal.lines().some((line) => line.includes('[1 map]')),
-    );
-    terminal.type('3');
-    await terminal.shows('[3 links]');
-    terminal.type('q');
-    await terminal.shows('over 0');
-    expect(terminal.isAlternate()).toBe(false);
-  });
+  test(
+    'Ctrl-Z gives the terminal back and stops, fg comes back in the new size',
+    { tags: 'commit' },
+    async () => {
+      const own = await reused('--nodes', '1');
+      const terminal = openTerminal(
+        [
+          'set -m',
+          `'${process.execPath}' '${bin}' watch`,
+          'echo stopped $?; read line; fg; echo over $?',
+        ].join('\n'),
+        { env: own.env },
+      );
+      await terminal.shows('[1 map]');
+      terminal.type('\u001A');
+      await terminal.shows('stopped 148');
+      expect([terminal.isAlternate(), terminal.isCursorShown()]).toEqual([false, true]);
+      terminal.resize(100, 30);
+      terminal.type('go on\r');
+      await until(
+        'the screen again',
+        () => terminal.isAlternate() && terminal.lines()[29]?.includes('q leave') === true,
+      );
+      terminal.type('3');
+      await terminal.shows('[3 links]');
+      terminal.type('q');
+      await terminal.shows('over 0');
+      expect(terminal.isAlternate()).toBe(false);
+    },
+  );
 });
 
 describe('watch ends with the terminal as it was, and says why', { tags: 'commit' }, () => {

@@ -51,6 +51,7 @@ export class OnTerminal<T> {
     const onAbort = (): void => this.fail(signal.reason);
     // This listener has to run before that of Ink, because the lines must fit when Ink lays them out again.
     stdout.on('resize', onResize);
+    process.on('SIGCONT', refreshSize);
     signal.addEventListener('abort', onAbort, { once: true });
     // The terminal has already shown keys that were typed early, and Ink's first frame would begin behind them. Ink
     // sets the raw mode too, but only after that frame.
@@ -78,6 +79,7 @@ export class OnTerminal<T> {
       return await this.#over.promise;
     } finally {
       stdout.off('resize', onResize);
+      process.off('SIGCONT', refreshSize);
       signal.removeEventListener('abort', onAbort);
       close();
       await unmounted.catch(() => {});
@@ -98,6 +100,14 @@ export class OnTerminal<T> {
     this.#ink?.clear();
     this.#ink?.rerender(createElement(App, { stage: this.#stage }));
   }
+}
+
+/**
+ * A terminal signals a resize only to its foreground job, so a suspended screen misses it. On SIGWINCH, Node.js reads the
+ * size again, and emits `resize` if it has changed.
+ */
+function refreshSize(): void {
+  process.kill(process.pid, 'SIGWINCH');
 }
 
 export function sizeOf({ columns, rows }: { readonly columns?: number; readonly rows?: number }): Size {
