@@ -70,7 +70,7 @@ test('under a load and a failover, the dashboard is live, and every frame of the
   await change('promote', 'n2', '--force');
   await Promise.all([calm.shows(/n2 +★ leader/), terminal.shows(/n2 +★ leader/)]);
   await change('start', 'n1');
-  await terminal.shows(/n1 +○ follower .* = same at \d+/);
+  await terminal.shows(/n1 +○ follower .* matches up to \d+/);
   await own.ok('load', 'stop');
   await own.ok('down', '--keep');
 

@@ -6,6 +6,7 @@ import { isNamed } from '../../replication/events/event.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { safe } from './line.ts';
 import { passes } from './selection.ts';
+import { findStartSteps } from './start-steps.ts';
 
 /** One line of the list: an event, or several `discarded` events in a row from one node. */
 export interface EventRow {
@@ -16,22 +17,26 @@ export interface EventRow {
   readonly folded?: number;
 }
 
-/** The rows of the events whose sentence, name or fields contain `filter`, oldest first. `leaders` lead now. */
+/**
+ * The rows of the events whose sentence, name or fields contain `filter`, oldest first. Only a filter finds the routine steps of
+ * a start. `leaders` lead now.
+ */
 export function eventRows(
   all: readonly ClusterEvent[],
   filter: string,
   leaders: readonly NodeId[] = [],
 ): readonly EventRow[] {
+  const startSteps = findStartSteps(all);
   return runsOf(
-    withLanes(all, leaders).filter(
-      ({ event }) =>
-        filter === '' ||
-        passes(
-          filter,
-          event.name,
-          describeEvent(event, all),
-          describeEventDetails(event) ?? formatFields(event.fields),
-        ),
+    withLanes(all, leaders).filter(({ event }) =>
+      filter === ''
+        ? !startSteps.has(event)
+        : passes(
+            filter,
+            event.name,
+            describeEvent(event, all),
+            describeEventDetails(event) ?? formatFields(event.fields),
+          ),
     ),
   );
 }

@@ -29,7 +29,7 @@ import type { Said } from './view-state.ts';
 import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
-import { countsBytes, writesPerSecond } from './write-history.ts';
+import { countsBytes, isRateMeasured, writesPerSecond } from './write-history.ts';
 import { listDatabase } from '../text/status-text.ts';
 import { decodeAdvice, encodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
@@ -98,7 +98,7 @@ function about(scene: Scene, columns: number): Line {
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
     ...(columns < 100 ? options.slice(0, 2) : options),
-    ...(scene.kind.engine.printsStatus ? [] : [rate]),
+    ...(scene.kind.engine.printsStatus || !isRateMeasured(history.writes) ? [] : [rate]),
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
     ...describeContents(scene),
     snapshot.mode,

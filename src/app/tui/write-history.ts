@@ -35,6 +35,7 @@ export type WriteHistory = readonly WriteSample[];
 
 const keptMs = 120_000;
 const rateMs = 2000;
+const minRateMs = 250;
 /** The longest usual time between two rounds of probes. */
 const longestRoundMs = 500;
 
@@ -113,10 +114,16 @@ function totalAt(writes: WriteHistory, tMs: number): number {
   return from.total + ((to.total - from.total) * Math.max(0, tMs - beganMs)) / (to.tMs - beganMs);
 }
 
+/** A rate needs two counts from different times. `watch --once` has only one, and a cluster may give none. */
+export function isRateMeasured(writes: WriteHistory): boolean {
+  const first = writes.find(({ count }) => count !== null);
+  return first !== undefined && writes.at(-1)!.tMs - first.tMs >= minRateMs;
+}
+
 /** The rate of writes, or of bytes if the engine `countsBytes`, in the `spanMs` before `nowMs`. */
 export function writesPerSecond(writes: WriteHistory, nowMs: number, spanMs = rateMs): number {
   const fromMs = Math.max(nowMs - spanMs, writes[0]?.tMs ?? nowMs);
-  if (nowMs - fromMs < 250) return 0;
+  if (nowMs - fromMs < minRateMs) return 0;
   return ((totalAt(writes, nowMs) - totalAt(writes, fromMs)) * 1000) / (nowMs - fromMs);
 }
 

@@ -130,11 +130,31 @@ describe('a single leader', () => {
       n3: { result: 'diverged', at: 996, ageMs: 9000 },
     } as const;
     const model = watch(load(6000, 300).map((one) => withComparisons(one, compared)));
-    expect(rowOf(model, 'n2')).toBe('n2 ○ follower 0 = same at 1590');
+    expect(rowOf(model, 'n2')).toBe('n2 ○ follower 0 matches up to 1590');
     expect(rowOf(model, 'n3')).toBe('n3 ○ follower ◄ 30 behind ~0.3s ≠ DIVERGED');
     expect(rowOf(watch([...load(4000), twoLeaders(3, 1410, 4200)]), 'n1')).toBe(
       'n1 ★ leader OLD ╠ FORKED, 7 to discard',
     );
+  });
+
+  test('a node that lags is not called "same"', () => {
+    const rowAt = (position: number | null) => {
+      const compared = { n3: { result: 'same', at: position, ageMs: 0 } } as const;
+      const model = watch([withComparisons(behind(3, 1000, 30, 1000), compared)]);
+      model.press('d');
+      return rowOf(model, 'n3');
+    };
+    expect(rowAt(970)).toMatch(/◄ 30 behind .* matches up to 970$/);
+    expect(rowAt(null)).toMatch(/◄ 30 behind .* has not diverged$/);
+  });
+
+  test('there is no rate before one is measured', () => {
+    const [first] = load(1000);
+    const probedEarlier = { ...first!, nodes: first!.nodes.map((view) => ({ ...view, seenMs: 400 })) };
+    expect(textOf(watch([probedEarlier]))).not.toContain('/s');
+    expect(textOf(watch([{ ...probedEarlier, unit: 'byte' } as Snapshot]))).not.toContain('/s');
+    expect(textOf(watch(load(1400)))).toMatch(/\d\d writes\/s/);
+    expect(textOf(watch([healthy(3, 10, 1000), healthy(3, 10, 2000)]))).toContain(' 0 writes/s');
   });
 
   test('an old comparison is not called "same"', () => {
@@ -150,7 +170,7 @@ describe('a single leader', () => {
       n3: { result: 'same', at: 1410, ageMs: 0 },
     } as const;
     const model = watch([...load(4000), withComparisons(twoLeaders(3, 1410, 4200), compared)]);
-    expect(rowOf(model, 'n3')).toContain('= same at 1410');
+    expect(rowOf(model, 'n3')).toContain('matches up to 1410');
     expect(textOf(model)).not.toMatch(/last equal|not compared/);
   });
 

@@ -3,6 +3,10 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import { eventRows, rowText } from '../../../src/app/tui/event-rows.ts';
 import { chooseNews } from '../../../src/app/tui/dashboard/news.ts';
 import { findMark } from '../../../src/app/tui/event-marks.ts';
+import { PlayCluster } from '../../../src/app/play/cluster.ts';
+import { PlayOperator } from '../../../src/app/play/operator.ts';
+import type { Setup } from '../../../src/app/play/setup.ts';
+import { Traffic } from '../../../src/app/play/traffic.ts';
 import { healthy, told } from './story.ts';
 
 type Fields = ClusterEvent['fields'];
@@ -24,8 +28,52 @@ describe('lanes', () => {
 
   test('a node of which nothing was told has none', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'events' });
-    const line = model.frame().find((text) => text.includes('n1 became'));
-    expect(line).toBe('   +0.30s  ★        n1 became the leader of epoch 1');
+    const line = model.frame().find((text) => text.includes('The cut f1'));
+    expect(line).toBe('   +3.10s  ✕  │     The cut f1 isolated n1 from the other nodes');
+  });
+});
+
+describe('the start of a cluster', () => {
+  const namesOf = (all: readonly ClusterEvent[], filter = '') =>
+    eventRows(all, filter).map(({ events: [event] }) => event.name);
+
+  test.for<Pick<Setup, 'mode' | 'options'>>([
+    { mode: 'single-leader', options: {} },
+    { mode: 'single-leader', options: { failover: 'quorum', sync: 'majority', 'read-level': 'lease' } },
+    { mode: 'multi-leader', options: {} },
+    { mode: 'leaderless', options: {} },
+  ])('is one row: %j', (setup) => {
+    const cluster = new PlayCluster({ nodes: 3, ...setup });
+    const { world, mode } = cluster;
+    const reported: [string, string][] = [];
+    world.watchers.push({
+      turned({ node, effects }) {
+        for (const effect of effects)
+          if (effect.type === 'trace') reported.push([node.id, effect.event.name]);
+      },
+    });
+    new PlayOperator(cluster, new Traffic(world, mode, () => false)).startCluster();
+    world.run(1000);
+    expect(namesOf(log([null, 'up'], ...reported, [null, 'ready']))).toEqual(['up']);
+  });
+
+  test('hides no trouble and nothing that comes later, and a filter finds its steps', () => {
+    const start = [
+      [null, 'up', { nodes: 2, mode: 'single-leader' }],
+      ['n1', 'started'],
+      ['n2', 'exited'],
+      [null, 'links-verified', { links: 1 }],
+      [null, 'ready'],
+    ] as const;
+    const all = log(...start, ['n2', 'started'], [null, 'down'], ...start);
+    expect(namesOf(all)).toEqual(['up', 'exited', 'started', 'down', 'up', 'exited']);
+    expect(namesOf(all, 'n1')).toEqual(['started', 'started']);
+
+    const model = told([healthy(3, 10, 1000)], { view: 'map', size: { columns: 100, rows: 60 } });
+    model.add(log(...start));
+    model.press('enter');
+    expect(model.frame().join('\n')).toMatch(/events of n1.*\n.*A single-leader cluster of 2 nodes started/);
+    expect(model.frame().join('\n')).not.toMatch(/n1 started|became ready/);
   });
 });
 

@@ -32,11 +32,11 @@ test('the dashboard has the labels, columns and verdicts that docs/watching.md s
   const { terminal } = watch(own);
   await own.ok('load', 'register', '--read', 'follower', '--background');
   await terminal.shows('what it costs');
-  await terminal.shows(/n3 +○ follower .* = same at \d+/);
+  await terminal.shows(/n3 +○ follower .* matches up to \d+/);
   await own.ok('partition', 'n1,n2/n3');
 
   const graphs = [/[▁-█·]{2,}/g, /(?<=└)[─✕]+/g, /\d+(?= ┤)/g, /(?<=for 4s )╌+/g];
-  const lags = [/343/g, /~3\.4s/g, /(?<= at )\d+$/gm];
+  const lags = [/343/g, /~3\.4s/g, /(?<= at | up to )\d+$/gm];
   const rates = [/93(?= writes\/s)/g, /43(?= of the last)/g, /104(?= were stale)/g];
   await until('the dashboard of the partition', () => {
     const screen = terminal.lines().join('\n');

@@ -16,7 +16,7 @@ import type { Line, Paint, Span } from '../line.ts';
 import type { Scene, Size } from '../scene.ts';
 import { peakOf } from '../sparkline.ts';
 import { rule } from '../views/rule.ts';
-import { writesPerSecond } from '../write-history.ts';
+import { isRateMeasured, writesPerSecond } from '../write-history.ts';
 import { formatAmount, lagUnitOf, minScaleOf } from './lag.ts';
 
 const labelWidth = 6;
@@ -48,7 +48,8 @@ export function drawGraphs(scene: Scene, { columns, rows }: Size): readonly Line
   ];
   if (rateRows > 0) {
     const rate = unit === 'byte' ? 'growth of the log in bytes a second' : 'writes a second';
-    lines.push(rule(rate, columns, glyphs), ...drawBars(rates, rateRows, [], scene));
+    const measured = isRateMeasured(scene.history.writes) ? rates : [];
+    lines.push(rule(rate, columns, glyphs), ...drawBars(measured, rateRows, [], scene));
   }
   return [...lines, drawAxis(scene, buckets)];
 }

@@ -83,16 +83,24 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
 
   const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
   const ageMs = Math.min(ageComparison(compared, scene), measureEqualAge(scene));
-  const at = compared?.at == null ? '' : ` at ${formatLogPosition(compared.at, scene)}`;
+  const at = compared?.at ?? null;
   // Without a position, "same" would hold only for an instant of a busy cluster.
-  const isCurrent = at === '' ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
+  const isCurrent =
+    at === null ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
   // If its lag is not known, a node may lack writes although it matches the other followers.
   const paint = lag !== null && measureLag(node, scene).ms < ordinaryLagMs ? 'good' : 'dim';
   // Among several leaders a node that lags matches only those on its side, and "same" would not say which these are.
   if (isCurrent && paint === 'dim' && scene.kind.descriptor.leaderPer === 'region')
     return [...notes, ['dim', 'lacks changes of others']];
-  if (isCurrent) return [[paint, `= same${at}`], ...notes];
+  if (isCurrent) return [[paint, describeMatch(node, at, scene)], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
+}
+
+/** A comparison finds no divergence also at a node that lags, and "same" beside its lag would be a contradiction. */
+function describeMatch(node: NodeView, at: number | null, scene: Scene): string {
+  if (at !== null) return `matches up to ${formatLogPosition(at, scene)}`;
+  const isBehind = (measureLag(node, scene).amount ?? 0) > 0 || scene.history.missed.has(node.id);
+  return isBehind ? 'has not diverged' : '= same';
 }
 
 /** A growing age causes no new snapshot. A fresh comparison is renewed without one too, as long as nothing changes. */

@@ -3,9 +3,9 @@
  * one after the other, so that end can be ahead of that which the leader reported a moment before.
  *
  *     ›n1  ★ leader                                       log ends at 1362
- *      n2  ○ follower              0         ···········  = same at 1359
+ *      n2  ○ follower              0         ···········  matches up to 1359
  *     ╌╌ ✕ partition n1,n2/n3, for 4s ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
- *      n3  ○ follower   ◄ 366 behind  ~4.0s  ···▂▂▃▃▄▅▅▆  = same at 996
+ *      n3  ○ follower   ◄ 366 behind  ~4.0s  ···▂▂▃▃▄▅▅▆  matches up to 996
  */
 import { wholeUnits } from '../../../lib/duration.ts';
 import { pluralOf } from '../../../lib/text.ts';

@@ -107,6 +107,7 @@ function listDashboardSigns({ glyphs, kind }: Scene): readonly (readonly [sign: 
       'it has other data after the same writes; this stays until the data match again',
     ],
     ['= same', 'its data were compared, and were equal'],
+    ['matches', 'its data were equal at that log position; it may lack later writes'],
     ['~12, 12+', 'an estimate, and a lower bound'],
     [
       'graphs',

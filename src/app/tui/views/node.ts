@@ -1,6 +1,7 @@
 import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatDuration } from '../../../lib/duration.ts';
+import { isOneOf } from '../../../replication/events/event.ts';
 import { eventRows } from '../event-rows.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs } from '../history.ts';
@@ -23,7 +24,11 @@ export const nodeView: View = (scene, { columns, rows }) => {
   const lags = (history.lag.get(node.id) ?? []).slice(-Math.max(10, columns - 10));
   const isOwn = (event: ClusterEvent): boolean =>
     event.node === node.id || (isFaultStart(event) && isNamedIn(event.fields.text, node.id));
-  const own = { ...scene, events: events.filter(isOwn) };
+  // These two events mark the start of the cluster, which is one row here too.
+  const own = {
+    ...scene,
+    events: events.filter((event) => isOwn(event) || isOneOf(event.name, 'up', 'ready')),
+  };
   const faults = snapshot.faults.filter(
     ({ id, text, trap }) =>
       isNamedIn(text, node.id) || trap?.fired?.node === node.id || meets(snapshot, id, node.id),
