@@ -66,6 +66,7 @@ export interface RecordedIncarnation {
 export interface PlacedWrite {
   readonly f: string;
   readonly at: string;
+  readonly floor?: number | undefined;
   readonly startMs: number;
   readonly endMs: number;
 }
