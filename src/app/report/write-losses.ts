@@ -39,10 +39,11 @@ export function findWriteLosses(
     claims.flatMap(({ lost }) => lost ?? []).map(({ line }) => [line, 'gone at the end of the load']),
   );
   const acknowledged = history.operations.filter(({ f, outcome }) => f !== 'read' && outcome === 'ok');
-  const writes = acknowledged.flatMap(({ f, at, line, startMs, endMs }): (PlacedWrite & { line: number })[] =>
-    at === undefined
-      ? []
-      : [{ f, at, line, startMs: beganMs + (startMs ?? 0), endMs: beganMs + (endMs ?? 0) }],
+  const writes = acknowledged.flatMap(
+    ({ f, at, floor, line, startMs, endMs }): (PlacedWrite & { line: number })[] =>
+      at === undefined
+        ? []
+        : [{ f, at, floor, line, startMs: beganMs + (startMs ?? 0), endMs: beganMs + (endMs ?? 0) }],
   );
   const find = mode.createLossFinder?.({ ...incarnation, writes });
   const doubtful = new Set<number>();

@@ -47,6 +47,8 @@ export interface RecordedEnd {
   readonly node: NodeId;
   /** The position of a write in the replication log. */
   readonly at?: string;
+  /** On a database server: an index of that log which the write came after. */
+  readonly floor?: number | undefined;
   /** The nodes that took part, in modes that choose them for each key. Checkers ignore this field and those below. */
   readonly replicas?: readonly NodeId[] | undefined;
   /** The position at which a read was made, in modes with a common log. */

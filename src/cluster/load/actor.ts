@@ -37,6 +37,8 @@ export interface CallResult {
   readonly answer: Value;
   /** The position of a write in the replication log. */
   readonly at: string | null;
+  /** See `Operation.floor`. */
+  readonly floor?: number | undefined;
   /** A `cas` found another value, and changed nothing. */
   readonly isMismatch?: true;
 }
@@ -157,7 +159,12 @@ function partsOf(level: string | undefined): { readonly level?: string } {
 }
 
 function writeResult(written: SessionWrite): CallResult {
-  const { node, shard, at } = written;
+  const { node, shard, at, floor } = written;
   const values = registerValue(siblingsIn(written) ?? []);
-  return { node, answer: typeof values === 'string' ? null : values, at: formatShardPosition(shard, at) };
+  return {
+    node,
+    answer: typeof values === 'string' ? null : values,
+    at: formatShardPosition(shard, at),
+    floor,
+  };
 }

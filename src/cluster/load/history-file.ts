@@ -28,8 +28,14 @@ export interface Begun {
 /** An operation that has begun. `ended` records its outcome. */
 export interface OpenOperation {
   readonly startMs: number;
-  /** `at`: the log position of an acknowledged write. */
-  ended(outcome: OperationOutcome, node: string | null, value: Value, at?: string | null): Operation;
+  /** `at` and `floor` place an acknowledged write in the log; see `Operation`. */
+  ended(
+    outcome: OperationOutcome,
+    node: string | null,
+    value: Value,
+    at?: string | null,
+    floor?: number,
+  ): Operation;
 }
 
 /**
@@ -83,12 +89,12 @@ export class HistoryFile {
     this.#write({ type: 'invoke', ...identity, value, time: nanoseconds(startMs), ...finalFlag });
     return {
       startMs,
-      ended: (outcome, node, output, at = null) => {
+      ended: (outcome, node, output, at = null, floor) => {
         const end = this.#events;
         const endMs = this.#nowMs();
         const recordedValue = outcome === 'ok' ? output : value;
         this.#events += 1;
-        const origin = { ...(node === null ? {} : { node }), ...(at === null ? {} : { at }) };
+        const origin = { ...(node === null ? {} : { node }), ...(at === null ? {} : { at, floor }) };
         this.#write({
           type: outcome,
           ...identity,

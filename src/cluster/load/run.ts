@@ -289,13 +289,13 @@ async function runOperation(
     return { operation, dueMs, tookMs: nowMs() - dueMs, isRead, code, role };
   };
   try {
-    const { node, role, answer, at, isMismatch } = await actor.call(call);
+    const { node, role, answer, at, floor, isMismatch } = await actor.call(call);
     if (isMismatch) return toRecorded(begun.ended('fail', node, value), casMismatch, null);
     const output = isRead ? workload.shown(answer) : (answer ?? value);
     // Null if the mode has no roles. Otherwise the role in the response is newer than that of the snapshot.
     const seenRole = live.roleOf(node, key ?? '');
     return toRecorded(
-      begun.ended('ok', node, output, at),
+      begun.ended('ok', node, output, at, floor),
       null,
       seenRole === null ? null : (role ?? seenRole),
     );

@@ -83,6 +83,8 @@ export type DriverOutcome =
        * Absent if the server has no log.
        */
       readonly point?: LogPoint;
+      /** An offset on the branch of `point`. A log that ends there, or earlier, lacks the write. */
+      readonly floor?: number | undefined;
       /** The number of servers that are known to have a write. */
       readonly copies: number;
       /** See `Request.context`. */

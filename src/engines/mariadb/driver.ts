@@ -84,9 +84,12 @@ class MariaDriver extends FamilyDriver {
       end: async () => {
         const after = await this.#observe(`ROLLBACK; SET autocommit = 1${isolate('DEFAULT')}`, isSemiSync);
         const hasLogged = after.lastGtid !== before.lastGtid;
+        const point = hasLogged ? toPoint(after.domain, after.lastGtid) : after.end;
         return {
           hasLogged,
-          point: hasLogged ? toPoint(after.domain, after.lastGtid) : after.end,
+          point,
+          // The GTID is that of the write itself.
+          floor: hasLogged && point !== null ? point.offset - 1 : undefined,
           hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
         };
       },

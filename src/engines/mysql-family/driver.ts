@@ -60,6 +60,8 @@ export interface WriteWatch {
     /** The write has added a transaction to the binary log. */
     readonly hasLogged: boolean;
     readonly point: LogPoint | null;
+    /** An offset that the log had reached before the write's transaction. */
+    readonly floor: number | undefined;
     /**
      * The commit has waited for its followers. A client is not told when semi-synchronous replication falls back to
      * asynchronous, so this is true only if the server has counted no unacknowledged commit meanwhile.
@@ -158,7 +160,7 @@ export abstract class FamilyDriver implements Driver {
     const effect = watch.isReadOnly
       ? ({ ok: false, code: 'not-leader' } as const)
       : await this.#commit(op).catch(toRefusal);
-    const { hasLogged, point, hasWaited } = await watch.end(effect.ok);
+    const { hasLogged, point, floor, hasWaited } = await watch.end(effect.ok);
     if (!effect.ok && !hasLogged) return refuse(effect);
     if (!effect.ok)
       return {
@@ -167,7 +169,7 @@ export abstract class FamilyDriver implements Driver {
         detail: effect.detail ?? 'the server stopped taking writes',
       };
     const copies = hasLogged && hasWaited ? followers + 1 : 1;
-    return point === null ? noData : { type: 'ok', result: effect.result, point, copies };
+    return point === null ? noData : { type: 'ok', result: effect.result, point, floor, copies };
   }
 
   /** Runs the write and commits. A write of keys is repeated if it has lost a race with another client. */

@@ -84,6 +84,7 @@ class MysqlDriver extends FamilyDriver {
         return {
           hasLogged: mayHaveLogged && after.executed !== before.executed,
           point: after.point,
+          floor: before.point?.offset,
           hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
         };
       },

@@ -4,7 +4,8 @@
  * (how many servers are known to have the write). So `put x 1` is this one request:
  *
  *     begin …; insert into replab_kv … on conflict (key) do update …;
- *     select … synchronous_commit, synchronous_standby_names;     with `ANY 1 (n2, n3)`, the commit proves 2 copies
+ *     select … synchronous_commit, synchronous_standby_names,     with `ANY 1 (n2, n3)`, the commit proves 2 copies
+ *       pg_current_wal_insert_lsn();                              the floor: the commit record comes after it
  *     commit;
  *     select … pg_current_wal_flush_lsn() …                       the point
  */
@@ -40,7 +41,14 @@ import { planPgKeys } from './keys.ts';
 import { parsePgTransaction } from './sql-text.ts';
 import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
-import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
+import {
+  parseLsn,
+  readPgFacts,
+  selectPgPoint,
+  toPgPoint,
+  type PgFacts,
+  type PgPointRow,
+} from './wal-point.ts';
 import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
@@ -51,10 +59,13 @@ import { countAwaited, type SyncSettings } from './sync-standbys.ts';
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 type PgError = NonNullable<PgAnswer['error']>;
 type KeyOp = StateReadOp | Exclude<KeyWriteOp, { readonly kind: 'edit' }>;
+/** The row of `selectSyncSettings`. */
+type SyncRow = SyncSettings & { readonly floor: string | null };
 
 interface Committed extends Pick<PgAnswer, 'results' | 'notices'> {
   readonly type: 'ok';
   readonly point: LogPoint;
+  readonly floor?: number | undefined;
   readonly copies: number;
 }
 
@@ -70,9 +81,13 @@ const needsOwnTransaction = '25001';
 const missingTable = '42P01';
 const maxReadAttempts = 5;
 
-/** The standbys for which this transaction's commit will wait. If it wrote nothing, it waits for none: `names` is empty. */
+/**
+ * The standbys for which this transaction's commit will wait, and the end of the WAL before that commit. If it wrote
+ * nothing, `names` is empty and `floor` is null.
+ */
 const selectSyncSettings = `select current_setting('synchronous_commit') as level,
-  case when txid_current_if_assigned() is null then '' else current_setting('synchronous_standby_names') end as names`;
+  case when txid_current_if_assigned() is null then '' else current_setting('synchronous_standby_names') end as names,
+  case when txid_current_if_assigned() is not null then pg_current_wal_insert_lsn() end as floor`;
 
 export const openPostgresDriver: OpenDriver = async (endpoint, signal) => {
   const connection = await PgConnection.open(endpoint, signal);
@@ -272,7 +287,7 @@ class PostgresDriver implements Driver {
       await this.#connection.send('rollback');
       return error!.code === readOnlyState ? refusalOf('not-leader') : refuse(error!);
     }
-    const sync = namePgRows(results[commitIndex - 1])[0] as SyncSettings;
+    const sync = namePgRows(results[commitIndex - 1])[0] as SyncRow;
 
     // A late cancellation can hit the statements after the commit. The point then needs a request of its own.
     let point =
@@ -286,7 +301,8 @@ class PostgresDriver implements Driver {
     if (isWaitCancelled) return { type: 'unknown', code: 'not-replicated', copies: 1, point };
 
     const copies = 1 + countAwaited(sync);
-    return { type: 'ok', results: results.slice(0, commitIndex - 1), notices, point, copies };
+    const floor = sync.floor === null ? undefined : parseLsn(sync.floor);
+    return { type: 'ok', results: results.slice(0, commitIndex - 1), notices, point, floor, copies };
   }
 
   /** With `synchronous_commit=off`, a commit returns before it is flushed. So its point is the insert position of the WAL. */
@@ -319,8 +335,11 @@ class PostgresDriver implements Driver {
   }
 }
 
-function succeed({ point, copies }: Pick<Committed, 'point' | 'copies'>, result: Result): DriverOutcome {
-  return { type: 'ok', result, point, copies };
+function succeed(
+  { point, floor, copies }: Pick<Committed, 'point' | 'floor' | 'copies'>,
+  result: Result,
+): DriverOutcome {
+  return { type: 'ok', result, point, floor, copies };
 }
 
 /** The index of the statement that has failed. */

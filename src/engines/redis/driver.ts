@@ -154,7 +154,11 @@ async function write(
   if (!plan.ok) return { type: 'refused', code: plan.code };
 
   // Inside a transaction, INFO would show the offset before the write.
-  const [reply, infoReply] = await connection.send(buildWrite(op).map(toRedisBytes), askPoint);
+  const [infoBefore, reply, infoReply] = await connection.send(
+    askPoint,
+    buildWrite(op).map(toRedisBytes),
+    askPoint,
+  );
   const result = readWritten(op, requireReply(reply!));
   if (infoReply!.kind === 'error')
     return { type: 'unknown', code: 'turn-failed', detail: `Redis answers: ${infoReply!.text}` };
@@ -166,14 +170,16 @@ async function write(
       : { type: 'unknown', code: 'stepped-down' };
 
   const point = readRedisPoint(info)!;
+  const floor =
+    infoBefore!.kind === 'error' ? undefined : readRedisPoint(parseRedisInfo(infoBefore!))?.offset;
   const needed = countSyncFollowers(context.options, context.members);
-  if (needed === 0) return { type: 'ok', result, point, copies: 1 };
+  if (needed === 0) return { type: 'ok', result, point, floor, copies: 1 };
   const timeoutMs = Math.ceil(readRedisMs(context.options, 'write-timeout'));
   const [waited] = await connection.send(['WAIT', String(needed), String(timeoutMs)]);
   if (waited!.kind !== 'integer') return { type: 'unknown', code: 'stepped-down', point };
   const copies = Number(waited!.value) + 1;
   return copies > needed
-    ? { type: 'ok', result, point, copies }
+    ? { type: 'ok', result, point, floor, copies }
     : { type: 'unknown', code: 'not-replicated', point, copies };
 }
 

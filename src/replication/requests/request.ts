@@ -234,6 +234,8 @@ export type Outcome =
   | {
       readonly type: 'ok';
       readonly at: Position;
+      /** A database server places a write only between two indexes of its log: after `floor`, and at `at` or before. */
+      readonly floor?: number | undefined;
       readonly copies: number;
       readonly result: Result;
       /** The replicas that `copies` counts, in modes that choose them for each key. */

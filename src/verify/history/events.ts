@@ -33,7 +33,7 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
       `${shortText(form)}; expected an operation: a map with type, process, f, value`,
     );
   }
-  const { process, key, value = null, time, node, session, at, readAt, result } = form;
+  const { process, key, value = null, time, node, session, at, floor, readAt, result } = form;
   const typeText = typeof form['type'] === 'string' ? form['type'].toLowerCase() : '';
   const type = eventTypes.find((known) => known === typeText);
   if (type === undefined) {
@@ -59,6 +59,7 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
     final: isClient && isFinal(form, line),
     at: typeof at === 'string' ? at : null,
     line,
+    ...(typeof floor === 'number' && { floor }),
     ...(typeof readAt === 'string' && { readAt }),
     ...(typeof result === 'string' && { result }),
   };

@@ -25,6 +25,7 @@ export interface HistoryEvent {
   readonly session: string | null;
   readonly final: boolean;
   readonly at: string | null;
+  readonly floor?: number;
   readonly readAt?: string;
   readonly result?: string;
   readonly line: number;
@@ -55,6 +56,8 @@ export interface Operation {
   readonly final: boolean;
   /** The position of an acknowledged write in the replication log: `1@n1/12`, or `1=1@n2/4` in shard 1. */
   readonly at?: string | undefined;
+  /** On a database server, `at` may be later than the write. It came after the index `floor` of the same log. */
+  readonly floor?: number | undefined;
   /** Outside a load, in a mode whose nodes share one log: the position in it at which the node answered a read. */
   readonly readAt?: string;
   /** Outside a load: the value of a counter after `incr`. */

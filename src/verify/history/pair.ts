@@ -54,6 +54,7 @@ interface Completion {
 
 function operation(id: number, invoked: HistoryEvent, start: number, completion?: Completion): Operation {
   const outcome = completion?.type ?? 'info';
+  const floor = completion?.event.floor;
   const readAt = completion?.event.readAt;
   const result = completion?.event.result;
   return {
@@ -73,6 +74,7 @@ function operation(id: number, invoked: HistoryEvent, start: number, completion?
     final: invoked.final || (completion?.event.final ?? false),
     at: outcome === 'ok' ? (completion!.event.at ?? undefined) : undefined,
     line: invoked.line,
+    ...(floor !== undefined && { floor }),
     ...(readAt !== undefined && { readAt }),
     ...(result !== undefined && { result }),
   };

@@ -31,7 +31,8 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
     expect(await read('diff')).toMatchObject({ exit: 2, state: 'behind' });
 
     await ok('promote', 'n2', '--force');
-    // The value no longer shows the loss of y, but y began after a write that is past the fork.
+    // The values do not show these losses, but each write began past the fork.
+    await ok('put', 'x', '2');
     await ok('put', 'y', '2');
     expect(await read('lost')).toMatchObject({
       exit: 1,
@@ -59,7 +60,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
       ],
     });
     expect(await read('diff')).toMatchObject({ exit: 1, nodes: [{ node: 'n1', reason: 'forked' }, {}, {}] });
-    expect(await read(...own)).toMatchObject({ value: null, lost: [{ perhaps: true }] });
+    expect(await read(...own)).toMatchObject({ value: '2', lost: [{ perhaps: true }] });
 
     expect(await read('skip', 'n2')).toMatchObject({ exit: 0, changed: false });
     for (const line of [

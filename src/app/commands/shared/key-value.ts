@@ -306,6 +306,8 @@ function toRecordedEnd(
     value: historyValues(siblingsIn(done)) ?? value,
     node: done.node,
     at: formatShardPosition(done.shard, done.at),
+    // The deletion of an absent key is in no log, so no fork can lose it.
+    floor: done.result.kind === 'count' && done.result.count === 0 ? undefined : done.floor,
     replicas: listParticipants(done),
     result: done.result.kind === 'integer' ? done.result.value : undefined,
     context,

@@ -23,6 +23,7 @@ export interface RecordedLine {
   readonly isDamaged?: true;
   readonly type?: string;
   readonly at?: string;
+  readonly floor?: number;
   /** Nanoseconds since the history began. */
   readonly time?: number;
   readonly process?: number;

@@ -21,6 +21,7 @@ import {
 } from '../../log/position.ts';
 import { epochView } from '../../log/position-view.ts';
 import { parseShards } from '../../log/token.ts';
+import { describeLateAcknowledgement } from './late-acknowledgement.ts';
 import { findLeaderObstacle } from './write-obstacle.ts';
 
 /** `unit`: the plural of what the log counts, such as `entries`. */
@@ -44,20 +45,25 @@ export function createLeaderPage(unit: string): ModePage {
 function createLossFinder({ events }: RecordedIncarnation): LossFinder {
   const byShard = Map.groupBy(events, ({ fields }) => String(fields.shard ?? 0));
   const finders = new Map([...byShard].map(([shard, ofShard]) => [shard, createShardFinder(ofShard)]));
-  return ({ at }) => {
+  return ({ at, startMs }) => {
     const [shard = '', positions = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
     const [position] = positions;
-    const how = position && finders.get(shard)?.(position);
+    const how = position && finders.get(shard)?.(position, startMs);
     return how ? { outcome: 'lost', how } : { outcome: 'unknown' };
   };
 }
 
 /** The finder says in a few words how the write at a position was lost; null if it is not known to be lost. */
-function createShardFinder(events: readonly SeenEvent[]): (position: Position) => string | null {
+function createShardFinder(
+  events: readonly SeenEvent[],
+): (position: Position, startMs: number) => string | null {
   const newest = traceNewestLog(events);
   const discards = Map.groupBy(events.filter(isNamed('discarded')), ({ fields }) => fields.at);
-  return (position) => {
+  const promotions = events.filter(isNamed('promoted'));
+  return (position, startMs) => {
     if (newest === null || containsAt(newest.epochs, newest.first, position) !== 'forked') return null;
+    const late = describeLateAcknowledgement(promotions, position, startMs);
+    if (late !== null) return late;
     const nodes = new Set(discards.get(formatPosition(position))?.map(({ node }) => node));
     return nodes.size > 0
       ? `discarded by ${[...nodes].join(', ')}`

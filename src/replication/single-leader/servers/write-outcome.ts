@@ -7,22 +7,29 @@
  *     recorded at 120, and the log was at 70 before the write   unknown: the write may be before the fork, or after it
  */
 import { findBoundary } from '../../../lib/sorted.ts';
+import { isNamed } from '../../events/event.ts';
 import type { LogPoint } from '../../log/log-point.ts';
 import type { LossFinder, RecordedIncarnation } from '../../status/mode-page.ts';
 import type { EpochView, PositionView } from '../../log/position-view.ts';
 import { parsePosition, sameEpoch } from '../../log/position.ts';
+import { describeLateAcknowledgement } from '../observer/late-acknowledgement.ts';
 import { findCommonOffset, findPoint, type Lineage } from './lineage.ts';
 
 export type WriteOutcome = 'kept' | 'lost' | 'unknown';
 
 /**
- * Whether the log that ends at `end` has a write. `write.at` is the position that its client recorded, and `write.f`
- * its kind, such as `delete`. `floors` are positions that logs had reached before the write began.
+ * Whether the log that ends at `end` has a write. `write` is what its client recorded: its kind `f`, such as `delete`,
+ * the position `at`, and the offset `floor` that the server's log had reached just before. If that is missing, `floors`
+ * help: other positions that logs had reached before the write began.
  */
 export function judgeWriteByPoint(
   lineage: Lineage,
   end: LogPoint,
-  write: { readonly f?: string | undefined; readonly at?: string | undefined },
+  write: {
+    readonly f?: string | undefined;
+    readonly at?: string | undefined;
+    readonly floor?: number | undefined;
+  },
   floors: readonly (string | undefined)[],
 ): WriteOutcome {
   const point = parsePoint(lineage, write.at);
@@ -35,6 +42,7 @@ export function judgeWriteByPoint(
   const forkOffset = findCommonOffset(lineage, end, point);
   if (forkOffset === null) return 'unknown';
   if (forkOffset >= point.offset) return 'kept';
+  if (write.floor !== undefined && forkOffset <= write.floor && write.floor < point.offset) return 'lost';
 
   // The deletion of an absent key adds nothing to a log.
   if (write.f === 'delete') return 'unknown';
@@ -77,6 +85,7 @@ export function createServerLossFinder(incarnation: RecordedIncarnation): LossFi
 
   const end = { branch: lastBranch.branch, offset: Infinity };
   const hasLeader = snapshots.findLast(({ tMs }) => tMs <= endMs) === lastLed;
+  const promotions = incarnation.events.filter(isNamed('promoted'));
   const writesByEnd = incarnation.writes.toSorted((a, b) => a.endMs - b.endMs);
   return (write) => {
     // The last write and the last snapshot before this write show how far the log had come.
@@ -84,7 +93,10 @@ export function createServerLossFinder(incarnation: RecordedIncarnation): LossFi
     const snapshotBefore = snapshots[findBoundary(snapshots, ({ tMs }) => tMs < write.startMs) - 1];
     const logEnds = (snapshotBefore?.nodes ?? []).map(({ received }) => received?.text);
     const outcome = judgeWriteByPoint(lineage, end, write, [writeBefore?.at, ...logEnds]);
-    if (outcome === 'lost') return { outcome, how: `${leader.id} took over without it` };
+    if (outcome === 'lost') {
+      const late = describeLateAcknowledgement(promotions, parsePosition(write.at)!, write.startMs);
+      return { outcome, how: late ?? `${leader.id} took over without it` };
+    }
     if (outcome === 'unknown') return { outcome: 'doubtful' };
     // A leader that is gone may have had the only copy.
     return { outcome: hasLeader ? 'kept' : 'unknown' };

@@ -32,6 +32,19 @@ test.for<readonly [what: string, at: string, events: readonly object[], how: str
   );
 });
 
+test.for([
+  [1699, 'discarded by n1'],
+  [1701, 'n1 acknowledged it after n2 took over'],
+] as const)('a lost write that begins at %s ms, around a takeover: %s', ([startMs, how]) => {
+  const events: readonly object[] = [
+    { ...first, node: 'n1', tMs: 0, fields: { ...first.fields, epoch: '1@n1' } },
+    { ...second, node: 'n2', tMs: 1700, fields: { ...second.fields, epoch: '2@n2' } },
+    discarded('n1', '1@n1/6'),
+  ];
+  const find = page.createLossFinder!({ events: events as SeenEvent[], snapshots: [], writes: [] });
+  expect(find({ f: 'write', at: '1@n1/6', startMs, endMs: 1800 })).toEqual({ outcome: 'lost', how });
+});
+
 test('a replica leads if its role says so', () => {
   expect(['leader', 'follower'].map((role) => page.isLeading!({ role }))).toEqual([true, false]);
 });

@@ -33,6 +33,15 @@ describe('a write on a real engine', () => {
   });
 
   test.for([
+    [90, 'write', 'lost'],
+    [90, 'delete', 'lost'],
+    [89, 'write', 'unknown'],
+    [95, 'write', 'unknown'],
+  ] as const)('with its own floor %s, a %s that ends at 95 is %s', ([floor, f, outcome]) => {
+    expect(judgeWriteByPoint([a, b], end, { at: '1@n1/95', floor, f }, [])).toBe(outcome);
+  });
+
+  test.for([
     ['1@n1/90', 'unknown'],
     ['2@n2/95', 'kept'],
   ] as const)('at %s is %s after the first branch was rewritten', ([at, outcome]) => {
@@ -58,6 +67,15 @@ describe('the page judges a write by the last leader of the recording', () => {
     ['kept', '1@n1/90', {}, { outcome: 'kept' }],
     ['lost, by a snapshot before it', '1@n1/95', { snapshots: [reached(99), failedOver] }, lost],
     ['lost, by a write before it', '1@n1/95', { writes: [earlier(99)] }, lost],
+    [
+      'lost in a split brain',
+      '1@n1/95',
+      {
+        writes: [earlier(99)],
+        events: [{ name: 'promoted', node: 'n2', tMs: 99, fields: { epoch: '2@n2' } }],
+      },
+      { ...lost, how: 'n1 acknowledged it after n2 took over' },
+    ],
     [
       'doubtful, if those came no earlier',
       '1@n1/95',
