@@ -31,7 +31,7 @@ export interface Anomalies {
   readonly undecidedWrites: number | null;
   /** Acknowledged writes whose loss `lostWrites` would miss: the history has no logs, and they were overwritten. */
   readonly uncheckedWrites: number | null;
-  /** The number of reads that could have shown each anomaly. */
+  /** The number of the clients' reads that could have shown each anomaly. Final reads do not count. */
   readonly looks: {
     readonly stale: number | null;
     readonly backwards: number | null;

@@ -122,6 +122,16 @@ test('enough operations, and none that could show an anomaly: there is no count 
   );
 });
 
+test('final reads count neither as stale reads nor among the reads that could be stale', () => {
+  const history = lanes`
+    1: |- write x=1 -| |- write x=2 -| |- read x → 1 -| |- read x → 2 -| |- read x → 1 final -|`;
+  const header = { model: 'register', claims: ['staleness'] };
+  expect(findAnomalies({ ...history, header }).anomalies).toMatchObject({
+    staleReads: 1,
+    looks: { stale: 2 },
+  });
+});
+
 test.for([
   ['1@n1/4', 0, 0],
   ['1@n1/3', null, 1],

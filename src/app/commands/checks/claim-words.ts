@@ -64,8 +64,10 @@ const figureWords: Readonly<Record<string, string>> = {
 /** Empty if the figures only repeat the line of the claim. Zeros are left out: without a verdict, `0 lost` is not known. */
 export function describeFigures({ figures, seen }: CheckedClaim): string {
   const shown = Object.entries(figures ?? {}).filter(([, value]) => value !== null && value !== 0);
-  const totals = ['total', 'acknowledged', 'survivors', 'readsOfOwn', 'rereads', 'reads'];
-  if (shown.every(([name, value]) => totals.includes(name) && value === seen)) return '';
+  const totals = ['total', 'acknowledged', 'survivors', 'readsOfOwn', 'rereads'];
+  // `reads` is `seen` without the final reads.
+  if (shown.every(([name, value]) => name === 'reads' || (totals.includes(name) && value === seen)))
+    return '';
   return shown
     .map(([name, value]) => {
       const words =

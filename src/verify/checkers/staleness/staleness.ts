@@ -220,6 +220,8 @@ function readsByKey({ operations, steps }: Subject) {
 }
 
 /**
+ * `reads` and `stale` leave out final reads, so that one is a share of the other.
+ *
  * `versionsMax`: the most writes that one read missed (k in the literature). The age of a stale read is the time since
  * its first missed write was acknowledged (t). `visibleMs` is the greatest age: how long it took until all later reads
  * saw every write.
@@ -231,7 +233,7 @@ function figuresOf(judgedReads: readonly JudgedRead[]): Figures {
   const quantile = (share: number): number | null => ages[Math.ceil(ages.length * share) - 1] ?? null;
   const timed = judgedReads.some(({ read }) => read.startMs !== null);
   return {
-    reads: judgedReads.length,
+    reads: judgedReads.filter(({ read }) => !read.final).length,
     stale: stale.length,
     ...(staleFinal > 0 && { staleFinal }),
     versionsMax: stale.reduce((max, { missed }) => Math.max(max, missed), 0),
