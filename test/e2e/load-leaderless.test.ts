@@ -33,6 +33,11 @@ test('without a leader a load is checked against what n, w and r promise, also w
   expect(text).not.toMatch(/leader|follower/);
   expect(await own.ok('check', 'l2')).toMatch(/valid +lost-writes/);
 
+  for (const option of ['--r=3', '--guarantee=read-your-writes'])
+    expect(await own.say(['load', 'set', option])).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining('covers only one node'),
+    });
   expect(await own.say(['load', 'counter'])).toMatchObject({
     exit: 8,
     stderr: expect.stringMatching(/needs the operation `incr`.* register, set, session/),

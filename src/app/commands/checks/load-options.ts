@@ -135,14 +135,24 @@ export async function planFor(
   if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
   const reader = { as: '', turn: 0, sinceWriteMs: null, endpoint: endpointIn(cluster, region), rng };
   readOrder(policy, reader, await snapshotToSelect([read], cluster));
-  if (workload === 'set' && cluster.spec.shards > 1) {
-    const message =
-      'The workload `set` reads with a scan, which covers only one shard. In a cluster with several shards, use `append`.';
-    throw usageError('load', message);
-  }
+  if (workload === 'set') refuseScans(asked, cluster);
   // A scan shows one node, so it would miss the elements that belong to others. Only the final reads show such a set.
   const isSpread = workload === 'set' && keyRulesOf(cluster).replicas < cluster.spec.nodes.length;
   return { ...asked, read, ...(isSpread && { reads: 0 }) };
+}
+
+/** The workload `set` reads with a scan, which one node answers from its own copy of one shard. */
+function refuseScans({ reads, levels, guarantee }: AskedLoad, { spec, kind }: ClusterConnection): void {
+  const scans = 'The workload `set` reads with a scan, which covers only one';
+  if (spec.shards > 1)
+    throw usageError('load', `${scans} shard. In a cluster with several shards, use \`append\`.`);
+  if (reads === 0) return;
+
+  const advice = 'Use the workload `register`, or `--reads 0%`.';
+  if (levels?.r !== undefined) throw usageError('load', `${scans} node, so it cannot follow --r. ${advice}`);
+  // Without a common log, a session keeps its guarantees for each key by itself.
+  if (guarantee !== '' && !kind.rules.hasCommonLog)
+    throw usageError('load', `${scans} node, so it cannot keep a --guarantee in this mode. ${advice}`);
 }
 
 function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
