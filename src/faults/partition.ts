@@ -1,4 +1,4 @@
-import { clientEndpoint, type LinkEndpoint } from '../model/link-endpoint.ts';
+import { clientEndpoint, isClientEndpoint, type LinkEndpoint } from '../model/link-endpoint.ts';
 import { compareNodes, type NodeId } from '../replication/node-id.ts';
 import type { FlowFaultKind, ParamsOf } from './fault.ts';
 import { cutCounts, cutting, receiverOf, senderOf } from './flow.ts';
@@ -9,7 +9,7 @@ type Groups = ParamsOf<'partition'>['groups'];
 
 /**
  * Divides the nodes into groups, and cuts all links between nodes without a common group. Nodes that are not named form
- * one more group. Clients are cut only when they are named, and then reach only their own group. Groups that the user
+ * one more group. A partition that names no clients cuts none; see `groupsWith` for the others. Groups that the user
  * types do not overlap; those of a `ring` or a `bridge` do. Groups and members are sorted, so that equal partitions
  * have equal texts.
  */
@@ -45,7 +45,7 @@ export const partition: FlowFaultKind<'partition'> = {
   verdict({ groups, reset }, flow) {
     const from = groupsWith(groups, senderOf(flow));
     const to = groupsWith(groups, receiverOf(flow));
-    if (from.length === 0 || to.length === 0 || from.some((group) => to.includes(group))) return 'pass';
+    if (from === null || to === null || from.some((group) => to.includes(group))) return 'pass';
     return cutting(flow, reset === true);
   },
 };
@@ -96,7 +96,14 @@ function sortGroups(groups: readonly (readonly LinkEndpoint[])[]): Groups {
     .toSorted((a, b) => compareEndpoints(a[0] ?? clientEndpoint, b[0] ?? clientEndpoint));
 }
 
-/** The groups of an endpoint. An endpoint without a group is not cut off. */
-function groupsWith(groups: Groups, endpoint: LinkEndpoint): Groups {
-  return groups.filter((group) => group.includes(endpoint));
+/**
+ * The groups of an endpoint; null if the partition does not affect it. `client` stands for all clients that are not
+ * named. Without it, these are outside each group that has clients: `n1,client@eu/n2` cuts `client@us` off from n1.
+ */
+function groupsWith(groups: Groups, endpoint: LinkEndpoint): Groups | null {
+  const named = groups.flat();
+  if (named.includes(endpoint)) return groups.filter((group) => group.includes(endpoint));
+  if (!isClientEndpoint(endpoint)) return null;
+  if (named.includes(clientEndpoint)) return groupsWith(groups, clientEndpoint);
+  return groups.filter((group) => !group.some(isClientEndpoint));
 }

@@ -83,10 +83,11 @@ describe('regions', () => {
     expect((await bytes('client@us')).map((count) => count > 0)).toEqual([false, true, false]);
     expect(await bytes('client')).toEqual([0, 0, 0]);
 
-    // Cut at its place, a client is cut; one that stands elsewhere is not. Selectors name the nodes alone.
-    expect(await ok('partition', '@region:eu,client@eu')).toMatch(/partition n1,client@eu\/n2,n3:/);
-    await ok('put', 'x', '2', '--region', 'us');
-    await ok('cut', 'client@us:n1', '--reset');
+    // A region that is cut off with its clients serves only those. Selectors name the nodes alone.
+    expect(await ok('partition', '@region:eu,client@eu', '--reset')).toMatch(
+      /partition n1,client@eu\/n2,n3 /,
+    );
+    await ok('get', 'x', '--region', 'us', '--read', 'n2');
     expect((await say(['put', 'x', '3', '--region', 'us', '--timeout', '2s'])).exit).not.toBe(0);
     await ok('put', 'x', '3', '--region', 'eu');
     await ok('heal');

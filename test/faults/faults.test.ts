@@ -1,7 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { clientEndpoint, type LinkEndpoint } from '../../src/model/link-endpoint.ts';
-import type { ActiveFault } from '../../src/faults/fault.ts';
-import { addFault, countsOf, judgeFlow, listFaultsOn, paramsOf } from '../../src/faults/faults.ts';
+import type { ActiveFault, FaultParams } from '../../src/faults/fault.ts';
+import {
+  addFault,
+  countsOf,
+  judgeFlow,
+  listFaultsOn,
+  paramsOf,
+  parseFault,
+} from '../../src/faults/faults.ts';
 import type { FaultView, NodeView } from '../../src/model/snapshot.ts';
 import { receiverOf, senderOf } from '../../src/faults/flow.ts';
 import { active, cutText, faultText, flows, held, nodes, parsed, partitionText } from './texts.ts';
@@ -71,6 +78,27 @@ describe('verdicts', () => {
         }
       }),
     );
+  });
+
+  test.for([
+    ['n1/n2,n3', { client: 'n1 n2 n3', 'client@eu': 'n1 n2 n3', 'client@us': 'n1 n2 n3' }],
+    ['n1,client@eu', { client: 'n2 n3', 'client@eu': 'n1', 'client@us': 'n2 n3' }],
+    ['n1,client@eu/n2/n3', { client: 'n2 n3', 'client@eu': 'n1', 'client@us': 'n2 n3' }],
+    ['n1,client@eu/n2,n3,client@us', { client: '', 'client@eu': 'n1', 'client@us': 'n2 n3' }],
+    ['n1,client@eu/n2,client', { client: 'n2', 'client@eu': 'n1', 'client@us': 'n2' }],
+    ['client@eu', { client: 'n1 n2 n3', 'client@eu': '', 'client@us': 'n1 n2 n3' }],
+  ] as const)('the nodes that the clients of regions reach under partition %s', ([groups, expected]) => {
+    const ids = ['n1', 'n2', 'n3'];
+    const params = parseFault('partition', [groups], ids, ['eu', 'us']) as FaultParams;
+    const reached = (from: LinkEndpoint): string =>
+      ids
+        .filter(
+          (to) =>
+            judgeFlow([{ id: 'f1', since: 0, params }], { from, to, direction: 'forward' }).state === 'pass',
+        )
+        .join(' ');
+    for (const [from, names] of Object.entries(expected))
+      expect(reached(from as LinkEndpoint), from).toBe(names);
   });
 
   test('clients are cut only when named', () => {

@@ -11,7 +11,7 @@ export const partitionCommand = faultCommand({
   words: resetOption,
   replaces: true,
   notes: [
-    'Nodes that you do not name form one more group. Clients reach all groups, unless you put them into one: `client` for all clients, `client@eu` for those in a region.',
+    'Nodes that you do not name form one more group. Clients reach all groups, unless you put clients into one: `client@eu` for those in a region, `client` for all others. Then only these clients reach that group, and they reach no other.',
     'Messages are held back, not lost: they arrive after `heal`, because TCP retransmits them on a real network too. They are dropped only between `up --program` nodes. A new partition replaces the earlier one.',
     '`ring`: each node reaches only its two neighbours; the last node is a neighbour of n1. `bridge:n3`: two halves that cannot reach each other, while n3 reaches both.',
   ],
