@@ -63,7 +63,9 @@ describe.skipIf(!hasBrowser())('the page of a real run, in a browser', () => {
         expect.stringMatching(/seat-12.Alice → ok, but lost/),
         expect.stringMatching(/seat-13.Alice → ok, but lost/),
       ]);
-      expect(await page.locator('.lost-writes').textContent()).toContain('discarded by n1');
+      expect(await page.locator('.lost-writes').textContent()).toMatch(
+        /n1 acknowledged it after n[23] took over/,
+      );
       expect(await page.locator('.lost-writes tbody tr').count()).toBe(3);
       expect(await page.locator('.diagram .message.held').count()).toBeGreaterThan(0);
       expect(await findOverlaps(page)).toEqual([]);

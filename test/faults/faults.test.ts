@@ -97,8 +97,7 @@ describe('verdicts', () => {
             judgeFlow([{ id: 'f1', since: 0, params }], { from, to, direction: 'forward' }).state === 'pass',
         )
         .join(' ');
-    for (const [from, names] of Object.entries(expected))
-      expect(reached(from as LinkEndpoint), from).toBe(names);
+    for (const [from, names] of Object.entries(expected)) expect(reached(from), from).toBe(names);
   });
 
   test('clients are cut only when named', () => {

@@ -4,6 +4,7 @@
  * that does not hold, such as the leaderless one, plans its own final reads.
  */
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { WriteOutcomes } from '../../verify/history/operation.ts';
 import type { ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { OkAnswer } from './node-connection.ts';
@@ -17,6 +18,8 @@ export interface LoadRules {
   planFinals?(snapshot: Snapshot, cluster: ClusterConnection): FinalPlan;
   /** For `--repair`. True if all replicas must be equal afterwards. */
   repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
+  /** What has become of the writes in the history of a load. For nodes that have a common log, but cannot list its epochs. */
+  findWriteOutcomes?(cluster: ClusterConnection, load: string): Promise<WriteOutcomes | undefined>;
   watchWrites?(cluster: ClusterConnection): WriteWatch;
   /** The events that can end the cluster's consistency guarantees, besides those that `endsPromises` knows. */
   readonly endingEvents?: readonly EventName[];

@@ -6,31 +6,25 @@
  */
 import type { Checker, Finding } from '../../verify/checkers/checker.ts';
 import { judgeHistory } from '../../verify/checkers/judge.ts';
-import { logPositionsOf } from '../../verify/checkers/losses/log-positions.ts';
 import { lostWrites } from '../../verify/checkers/losses/lost-writes.ts';
 import { monotonicReads } from '../../verify/checkers/sessions/monotonic-reads.ts';
 import { readYourWrites } from '../../verify/checkers/sessions/read-your-writes.ts';
 import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness/staleness.ts';
-import { subjectOf, type Subject, type SubjectKind } from '../../verify/checkers/subject.ts';
+import { subjectOf, type SubjectKind } from '../../verify/checkers/subject.ts';
 import { visibilityTimes } from '../../verify/checkers/staleness/visibility.ts';
-import type { History } from '../../verify/history/operation.ts';
+import type { History, WriteOutcomes } from '../../verify/history/operation.ts';
+import { countLosses, type LossCounts } from './losses.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
 /** Null: this workload cannot show the anomaly, or too few reads could have shown it. */
-export interface Anomalies {
+export interface Anomalies extends LossCounts {
   /** Reads that missed a write acknowledged before they began. */
   readonly staleReads: number | null;
   /** Reads of older data than the same user had read before. */
   readonly readsBackwards: number | null;
   /** Reads that missed a write of the same user. */
   readonly ownWritesMissing: number | null;
-  /** Acknowledged writes that no log contains at the end. If some are undecided, this is a lower bound. */
-  readonly lostWrites: number | null;
-  /** Acknowledged writes that can exist only on a node that did not answer, or whose log is from an older epoch. */
-  readonly undecidedWrites: number | null;
-  /** Acknowledged writes whose loss `lostWrites` would miss: the history has no logs, and they were overwritten. */
-  readonly uncheckedWrites: number | null;
   /** The number of the clients' reads that could have shown each anomaly. Final reads do not count. */
   readonly looks: {
     readonly stale: number | null;
@@ -62,7 +56,7 @@ export interface Found {
 const isTimeUp = (): boolean => false;
 
 /** The header names the claims and the model (the type of the keys, such as register). Without a model, nothing is counted. */
-export function findAnomalies(history: History): Found {
+export function findAnomalies(history: History, outcomes?: WriteOutcomes): Found {
   const { model, claims = [] } = history.header;
   const judged = model === undefined ? { ...history, operations: [] } : history;
   const subject = subjectOf(judged, { kind: (model ?? 'register') as SubjectKind });
@@ -87,14 +81,7 @@ export function findAnomalies(history: History): Found {
     staleReads: countAnomalies(staleness, 'stale'),
     readsBackwards: countAnomalies(monotonicReads, 'backwards'),
     ownWritesMissing: countAnomalies(readYourWrites, 'missing'),
-    // `neverRead` counts writes about which neither a read nor a log says anything. With those, losses are unknown.
-    ...(claims.includes(lostWrites.name)
-      ? {
-          lostWrites: figureOf(lostWrites, 'neverRead') === 0 ? countAnomalies(lostWrites, 'lost') : null,
-          undecidedWrites: figureOf(lostWrites, 'undecided'),
-        }
-      : lostInLogs(subject)),
-    uncheckedWrites: figureOf(lostWrites, 'overwritten'),
+    ...countLosses(subject, findingOf(lostWrites), outcomes),
     looks: {
       stale: figureOf(staleness, 'reads'),
       backwards: figureOf(monotonicReads, 'rereads'),
@@ -112,13 +99,4 @@ export function findAnomalies(history: History): Found {
     stale: new Set(stale.map(({ read }) => read.id)),
     unjudged: [...findings].flatMap(([{ name }, { verdict }]) => (verdict === 'unknown' ? [name] : [])),
   };
-}
-
-/** Counts the lost writes of a counter by position alone, since its reads do not show single writes. */
-function lostInLogs(subject: Subject): Pick<Anomalies, 'lostWrites' | 'undecidedWrites'> {
-  const logPositions = logPositionsOf(subject);
-  if (logPositions === null) return { lostWrites: null, undecidedWrites: null };
-  const { kept, lost, undecided } = logPositions.counts;
-  const isKnown = lost > 0 || (undecided === 0 && kept > 0);
-  return { lostWrites: isKnown ? lost : null, undecidedWrites: undecided };
 }

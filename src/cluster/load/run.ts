@@ -105,11 +105,13 @@ export async function runLoad(
     const finals = await workload.readFinals({ history, process, interrupted, done });
     const happened = await listHappened(cluster, atStart, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
+    history.flush();
+    const outcomes = await loadRules?.findWriteOutcomes?.(cluster, id);
 
     const operations = renumber([...done, ...finals.operations]);
     const wholeHistory = { header, operations, keyed: false, logs: finals.logs, happened };
     options.onHistory?.(wholeHistory);
-    const found = findAnomalies(wholeHistory);
+    const found = findAnomalies(wholeHistory, outcomes);
     return reportOf({
       id,
       plan,

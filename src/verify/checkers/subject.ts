@@ -11,6 +11,7 @@
 import { HistoryMistake } from '../history/mistake.ts';
 import type { History, LogRecord, Operation } from '../history/operation.ts';
 import { onlyKey, stepsOf, type KeyStep, type StepKind } from '../history/steps.ts';
+import { promisesOf } from './promises/promises.ts';
 import { Pieces, stringIn } from './values/pieces.ts';
 import { isList, isSiblings, printValue, type Value } from '../history/value.ts';
 import { listFinalNodes } from './node-events.ts';
@@ -58,6 +59,8 @@ export interface Subject {
   readonly blindWrites: 'none' | 'unnamed' | 'all';
   /** The cluster keeps one of several concurrent writes, so it can acknowledge a write that never takes effect. */
   readonly dropsWrites: boolean;
+  /** Keys have siblings, and the cluster has not promised to keep each write: it may have lost its only copy, for example. */
+  readonly mayLoseSiblings: boolean;
 }
 
 export function isBlindWrite({ blindWrites }: Subject, { session, process }: Operation): boolean {
@@ -126,6 +129,8 @@ export function subjectOf(history: History, options: SubjectOptions = {}): Subje
     marksFinal: header.setup !== undefined || operations.some(({ final }) => final),
     blindWrites: header.setup === undefined ? 'all' : 'none',
     dropsWrites: header.dropsWrites === true,
+    mayLoseSiblings:
+      kind === 'multi-value-register' && promisesOf(history)?.('lost-writes').state === 'allowed',
   };
 }
 

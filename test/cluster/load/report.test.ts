@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LoadPlan } from '../../../src/cluster/control/load-plan.ts';
-import type { Operation, OperationOutcome } from '../../../src/verify/history/operation.ts';
+import type { Operation, OperationOutcome, WriteOutcomes } from '../../../src/verify/history/operation.ts';
 import { findAnomalies } from '../../../src/cluster/load/anomalies.ts';
 import { claimsOf } from '../../../src/cluster/load/claims.ts';
 import { reportOf, type LoadReport, type Recorded } from '../../../src/cluster/load/report.ts';
@@ -82,7 +82,7 @@ test('outcomes, latencies and places are counted; each second by itself, where i
     2200,
   );
   expect(report).toMatchObject({ ops: 6, ok: 4, refused: 1, unknown: 1, staleReads: 1, readsBackwards: 0 });
-  expect(report).toMatchObject({ ownWritesMissing: 1, versionsBehindMax: 1, thin: false, lostWrites: 0 });
+  expect(report).toMatchObject({ ownWritesMissing: 1, versionsBehindMax: 1, thin: false, lostWrites: null });
   expect(report.writes).toMatchObject({ ops: 4, ok: 2, latencyMs: { p50: 4, max: 900 } });
   expect(report.readsAt).toEqual({ leader: 1, follower: 1 });
   expect(report.nodes.map(({ id, reads, writes }) => [id, reads, writes])).toEqual([
@@ -130,6 +130,33 @@ test('final reads count neither as stale reads nor among the reads that could be
     staleReads: 1,
     looks: { stale: 2 },
   });
+});
+
+const known = { lost: [], undecided: [], doubt: null };
+
+test.for<readonly [what: string, outcomes: WriteOutcomes | undefined, counts: object]>([
+  ['nothing', undefined, { lostWrites: null, uncheckedWrites: 1 }],
+  ['no leader', { ...known, doubt: 'no leader answers' }, { lostWrites: null, uncheckedWrites: 1 }],
+  ['that it is kept', known, { lostWrites: 0, uncheckedWrites: null }],
+  ['that it is lost', { ...known, lost: [2] }, { lostWrites: 1, uncheckedWrites: null }],
+  ['that it is undecided', { ...known, undecided: [2] }, { lostWrites: null, undecidedWrites: 1 }],
+])('a write was overwritten, and the cluster knows %s', ([, outcomes, counts]) => {
+  const history = lanes`1: |- write x=1 -| |- write x=2 -| |- read x → 2 final -|`;
+  const header = { model: 'register', claims: ['lost-writes'] };
+  expect(findAnomalies({ ...history, header }, outcomes).anomalies).toMatchObject(counts);
+});
+
+test.for([
+  ['1', { lostWrites: null, uncheckedWrites: 1 }],
+  ['2', { lostWrites: 0, uncheckedWrites: null }],
+] as const)('a wiped disk may have had the only copy of a replaced sibling: w=%s', ([w, counts]) => {
+  const history = lanes`1: |- write x=1 -| |- write x=2 -| |- read x → 2 final -|`;
+  const options = { n: '3', w, r: '2' };
+  const lists = { writers: [], roles: [], down: [], troubles: [], guarantees: [] };
+  const setup = { mode: 'leaderless', shards: 1, options, read: 'nearest', ...lists };
+  const header = { model: 'multi-value-register', claims: ['lost-writes'], nodes: ['n1', 'n2', 'n3'], setup };
+  const happened = [{ name: 'wiped', node: 'n1', fields: {} }];
+  expect(findAnomalies({ ...history, header, happened }).anomalies).toMatchObject(counts);
 });
 
 test.for([

@@ -71,5 +71,13 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
       'get x --as ann --show-epoch',
     ])
       expect(await read(...line.split(' ')), line).toMatchObject({ exit: 8, error: { code: 'unsupported' } });
+
+    // A load counts the same losses as `lost`, although its final reads cannot show those that were overwritten.
+    await ok('partition', 'n1/n2/n3');
+    await ok('load', 'register', '--reads', '0%', '--keys', '1', '--settle', '0s', '--background');
+    await ok('promote', 'n3', '--force');
+    const { lostWrites } = (await read('load', 'stop')) as { lostWrites?: number };
+    expect(lostWrites).toBeGreaterThan(0);
+    expect(await read('lost')).toMatchObject({ count: 2 + lostWrites! });
   });
 });

@@ -15,7 +15,12 @@ const limitTexts = {
 };
 
 /** `isBound`: the cluster ends with this process, and its history with it. So the path would be of no use. */
-export function loadText({ rules }: ClientKind, report: LoadReport, style: Style, isBound: boolean): string {
+export function loadText(
+  { rules, engine }: ClientKind,
+  report: LoadReport,
+  style: Style,
+  isBound: boolean,
+): string {
   const { id, workload, plan, mode, tookMs, ok, unknown, okPerS, readsAt, thin } = report;
   const mismatched = countMismatches(report);
   const refused = report.refused - mismatched;
@@ -39,7 +44,7 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
     ...anomalyLines(report, style),
     ...stalenessLines(report, style),
     ...(report.limit ? [style.caution(`  ${limitTexts[report.limit]}`)] : []),
-    ...undecidedLine(report, style),
+    ...undecidedLine(report, engine.logsEntries === true, style),
     ...(report.uncheckedWrites
       ? [
           style.dim(
@@ -59,11 +64,12 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
 /** Suggests commands to look at a load's results. */
 export function afterLoad(
   { name: cluster, kind }: ClusterConnection,
-  { id, lostWrites, uncheckedWrites }: LoadReport,
+  { id, lostWrites, undecidedWrites, uncheckedWrites }: LoadReport,
 ): readonly Advice[] {
   const check = advise('check', cluster, [id]);
   const { losses } = kind.rules;
-  return (!lostWrites && !uncheckedWrites) || losses === null ? [check] : [check, losses.list(cluster)];
+  const mayHaveLost = [lostWrites, undecidedWrites, uncheckedWrites].some(Boolean);
+  return mayHaveLost && losses !== null ? [check, losses.list(cluster)] : [check];
 }
 
 function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side, more: string): string {
@@ -88,27 +94,41 @@ function costLines({ plan, sessions: { waits, waitedMs, moves, losses } }: LoadR
   ];
 }
 
-function undecidedLine({ undecidedWrites }: LoadReport, style: Style): readonly string[] {
+function undecidedLine(
+  { undecidedWrites }: LoadReport,
+  logsEntries: boolean,
+  style: Style,
+): readonly string[] {
   if ((undecidedWrites ?? 0) === 0) return [];
   const writes = count(undecidedWrites!, 'acknowledged write');
-  return [
-    style.caution(
-      `  ${writes} may be lost: they can only be on a node that did not answer, or whose log is from an older epoch`,
-    ),
-  ];
+  const why = logsEntries
+    ? 'they can only be on a node that did not answer, or whose log is from an older epoch'
+    : 'neither the log nor the values of the leader show whether it has them';
+  return [style.caution(`  ${writes} may be lost: ${why}`)];
+}
+
+/** Empty if the load has no write to lose. */
+function describeLosses(
+  { lostWrites, undecidedWrites, uncheckedWrites, writes }: LoadReport,
+  style: Style,
+): readonly string[] {
+  const name = 'lost acknowledged writes';
+  if (lostWrites === null) return writes.ok === 0 ? [] : [`${name} ${style.caution('not known')}`];
+  const bound = undecidedWrites || uncheckedWrites ? 'at least ' : '';
+  return [`${name} ${lostWrites > 0 ? style.bad(`${bound}${lostWrites}`) : 0}`];
 }
 
 function anomalyLines(report: LoadReport, style: Style): readonly string[] {
-  const { staleReads, readsBackwards, ownWritesMissing, lostWrites, visibleMs, versionsBehindMax } = report;
+  const { staleReads, readsBackwards, ownWritesMissing, visibleMs, versionsBehindMax } = report;
   const counts = [
     ['stale reads', staleReads],
     ['non-monotonic reads', readsBackwards],
     ['own writes missing', ownWritesMissing],
-    [report.uncheckedWrites ? 'writes missing in the final reads' : 'lost acknowledged writes', lostWrites],
   ] as const;
   const said = counts.flatMap(([name, number]) =>
     number === null ? [] : [`${name} ${number > 0 ? style.bad(String(number)) : number}`],
   );
+  said.push(...describeLosses(report, style));
   if (said.length === 0) return [];
   const line = `  ${said.join(', ')}`;
   if (visibleMs.p99 === null || report.reads.ok === 0) return [line];

@@ -13,6 +13,10 @@ export const leaderServerClient: ClientRules = {
     find: async (cluster) => (await import('../lost/server-losses.ts')).findServerLosses(cluster),
   },
   ...serverClientRules,
+  importLoadRules: async () => ({
+    ...(await serverClientRules.importLoadRules()),
+    findWriteOutcomes: (await import('../lost/history-outcomes.ts')).findHistoryOutcomes,
+  }),
   points: {
     resolve: resolvePoint,
     locate: locateIn,

@@ -48,7 +48,7 @@ export function createRegisterTally(
 function registerTally(
   key: string,
   keySteps: readonly TakenStep[],
-  { marksFinal }: Subject,
+  { marksFinal, mayLoseSiblings }: Subject,
   context: TallyContext,
 ): WriteTally {
   const { logPositions } = context;
@@ -75,6 +75,8 @@ function registerTally(
     );
     overwritten = acknowledged.filter((write) => write !== shown?.operation && !lost.has(write)).length;
   }
+  // The same holds for a sibling that a later write may have replaced.
+  if (mayLoseSiblings && byReads !== null) overwritten = acknowledged.length - byReads.judged;
 
   const figures = {
     total: writes.length,

@@ -61,7 +61,7 @@ function joinOutcomes(
     finding.figures === undefined ? other : { ...other, figures: { ...finding.figures, ...counts } };
   if (outcomes === undefined)
     return finding.verdict === 'valid' && mayHideLoss(finding, subject, history)
-      ? withFigures(unknown(needsCluster))
+      ? withFigures(unknown(subject.mayLoseSiblings ? mayBeReplaced : needsCluster))
       : finding;
 
   const lostLines = new Set(outcomes.lost);
@@ -87,10 +87,12 @@ function joinOutcomes(
 
 const needsCluster =
   'a new leader may lack writes, and the reads cannot show each such loss; check the history while its cluster is up';
+const mayBeReplaced =
+  'the cluster may have lost writes, and the reads cannot show the loss of one that was replaced later; the workload `set` shows each loss';
 const readElsewhere =
   'the last read lacks a write, but it may only be stale, because another node took the write; `replab lost` compares with the leader';
 
-/** Whether a single leader may have lost a write, and the history has neither logs nor reads that would show it. */
+/** Whether the cluster may have lost a write, and the history has neither logs nor reads that would show it. */
 function mayHideLoss({ figures }: Finding, { logs, marksFinal }: Subject, history: History): boolean {
   const { life: incarnation, siblings, dropsWrites } = history.header;
   const hasOneLeader = incarnation !== undefined && siblings !== true && dropsWrites !== true;
