@@ -7,9 +7,9 @@ export const promoteCommand = defineCommand({
   name: 'promote',
   summary: 'promote a node to leader in a new epoch',
   notes: [
-    'If the old leader is reachable, it hands over: it blocks new writes until the node has received the rest of its log. No acknowledged write is lost, and clients wait a few milliseconds. On a real engine, your own clients may get errors instead. If the node does not receive everything, the old leader stays the leader.',
+    'If the old leader is reachable, it hands over: it blocks new writes until the node has received the rest of its log. No acknowledged write is lost, and clients wait a few milliseconds. On a real engine, your own clients may get errors instead. If the node does not receive everything, or a fault cuts its link to the old leader in either direction, the old leader stays the leader.',
     'If no leader is reachable, replab refuses to promote a node that is behind another reachable node, because the entries in between would be lost.',
-    '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it learns of the new epoch, and discards its unreplicated entries (`replab lost` lists them).',
+    '`--force` does not wait, and accepts this loss. Across a partition it makes two leaders. The old leader steps down as soon as it learns of the new epoch, and discards its unreplicated entries (`replab lost` lists them).',
     "With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the election, and makes the reachable nodes' current disks the voters. Use it when a majority of the disks is lost; a majority of the nodes must still run, or the node steps down again. `--force` voids the guarantees of quorum failover.",
     'The command asks for `--shard` if several shards have no leader. With `--force`, it also asks if each of several shards has one.',
     '`--json`: `from` is the leader that handed over, and `heldMs` is the write downtime. Both are null if no leader handed over.',

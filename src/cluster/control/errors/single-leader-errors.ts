@@ -143,19 +143,23 @@ export const leaderErrors = {
     (f) => because(f, 'None of the nodes that answer is a follower that may lead.'),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-reached': defineError<CauseFact | 'position' | 'missing' | 'leader' | 'leaderPosition'>(
+  'not-reached': defineError<CauseFact | 'position' | 'missing' | 'leader' | 'leaderPosition' | 'isCutOff' | 'isElected'>(
     refused,
-    (f) =>
-      f.missing === 0
-        ? `${f.leader} did not hand over to ${f.node}.`
-        : `Node ${f.node} does not receive the rest of ${f.leader}'s log.`,
+    (f) => {
+      if (f.isCutOff) return `${f.leader} cannot hand over to ${f.node} without the link between them.`;
+      if (f.missing === 0) return `${f.leader} did not hand over to ${f.node}.`;
+      return `Node ${f.node} does not receive the rest of ${f.leader}'s log.`;
+    },
     (f) => {
       const gap = `${f.node} lacks ${entries(f.missing)}: its log ends at ${f.position}, the log of ${f.leader} at ${f.leaderPosition}.`;
       return `${because(f, '')} ${f.missing === 0 ? '' : `${gap} `}${f.leader} stays the leader.`.trim();
     },
     (f) => {
       const force = `\`replab promote${c(f)} ${f.node}${inShard(f)} --force\``;
-      return `${endCause(f, `End all faults: \`replab heal${c(f)}\`.`)} Or ${f.missing === 0 ? 'do not wait for the leader' : 'lose those entries'}: ${force}.`;
+      const heal = endCause(f, `End all faults: \`replab heal${c(f)}\`.`);
+      if (f.isElected) return `${heal} Or let a majority elect a leader of its choice: \`replab failover${c(f)}\`.`;
+      if (f.isCutOff) return `${heal} Or make two leaders, and lose the writes that only ${f.leader} has: ${force}.`;
+      return `${heal} Or ${f.missing === 0 ? 'do not wait for the leader' : 'lose those entries'}: ${force}.`;
     },
   ),
   'leader-lost': defineError<'position' | 'leader' | 'missing' | 'leaderPosition'>(

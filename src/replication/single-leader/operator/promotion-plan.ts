@@ -68,8 +68,8 @@ export type Promoted =
   | { readonly type: 'no-data'; readonly absent: readonly NodeId[] }
   /** Another node has entries that this one lacks, and no leader could send them. */
   | { readonly type: 'behind'; readonly ahead: AnsweredNode; readonly own: AnsweredNode }
-  /** The leader remains the leader, because this node did not receive the entries that it lacked. */
-  | ({ readonly type: 'not-reached' } & Gap)
+  /** The leader remains the leader, because this node did not receive the entries that it lacked, or is cut off from it. */
+  | ({ readonly type: 'not-reached'; readonly isCutOff?: true } & Gap)
   /** The leader stopped answering while it handed over. */
   | ({ readonly type: 'leader-lost' } & Gap)
   /** The leader had stepped down, and the node did not take over. `leader` is the node that leads again, or null. */

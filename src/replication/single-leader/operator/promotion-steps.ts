@@ -2,7 +2,7 @@
  * The procedure of `promote`, as a generator that yields steps: poll the nodes, send a command, wait. To promote n2:
  *
  * - If the leader n1 answers, it hands over, and no acknowledged write is lost (`switchOver`). n2 catches up, n1 holds new
- *   writes back, n2 gets the rest, n1 steps down, and n2 leads.
+ *   writes back, n2 gets the rest, n1 steps down, and n2 leads. If a fault cuts the link between the two, nothing changes.
  * - If no leader answers, n2 leads unless another node has entries that it lacks (`takeOver`).
  * - With `force`, n2 leads at once, and the entries that it lacks are lost.
  *
@@ -68,6 +68,8 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
 
     if (leader === null && plan.needsHandover === true) return { type: 'no-leader' };
     if (leader === null) result = yield* takeOver(plan, seen, own, tries < maxTries);
+    else if (plan.reaches?.(leader.id, plan.node) === false)
+      return { type: 'not-reached', ...gapOf(leader, own), isCutOff: true };
     else if (tries <= maxTries) result = yield* switchOver(plan, seen, leader, own);
     else return { type: 'not-reached', ...gapOf(leader, own) };
   }
@@ -196,7 +198,7 @@ function* switchOver(
 }
 
 /**
- * The node catches up while the leader still takes writes, so that a node that is far behind, or cut off, does not
+ * The node catches up while the leader still takes writes, so that a node that is far behind, or stalled, does not
  * stop them.
  */
 function* catchUp(
@@ -223,11 +225,8 @@ function* catchUp(
 
     gap = gapOf(leaderNow, targetNow);
     const missing = countMissing(gap);
-    // Suspicion alone proves nothing: the leader needs a moment to reach a node that has just started.
-    const isCutOff =
-      leaderNow.status.suspects.includes(plan.node) && plan.reaches?.(leader.id, plan.node) === false;
     if (missing < minGap.missing) minGap = { missing, atMs: poll.nowMs };
-    else if (poll.nowMs - minGap.atMs > stalledMs || isCutOff) return { type: 'not-reached', ...gap };
+    else if (poll.nowMs - minGap.atMs > stalledMs) return { type: 'not-reached', ...gap };
   }
   return 'near';
 }
