@@ -174,13 +174,12 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
   /** A server needs a copy if it is empty, if it has transactions that the source lacks, or if the source's log begins later. */
   async #copyIfNeeded(node: ServerNode, source: NodeId): Promise<void> {
     const last = (await this.#readState()).at(-1);
-    if (last === undefined) return copyMariaData(node, source, this.admin.acting());
+    if (last === undefined) return copyMariaData(node, source, this.admin.acting(), 'empty');
     const log = node.reaches(source) ? await inspectSourceLog(node, source).catch(() => null) : null;
     if (log === null) return;
     const isForked = !containsGtid(log.state, last);
     const isTooOld = last.sequence < (log.start.at(-1)?.sequence ?? 0);
-    const needsCopy = isForked ? node.readSetting().options['rejoin'] !== 'refuse' : isTooOld;
-    if (!needsCopy) return;
+    if (!(isForked || isTooOld) || node.readSetting().options['rejoin'] === 'refuse') return;
 
     // For the event `rewound`: the last sequence number that both logs have, and whether a follower wrote the rest.
     let lastCommon = 0;
@@ -193,7 +192,7 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
       nodeOfDisk(last.server) === node.id && log.state.every(({ server }) => server !== last.server);
     const asFollower = isOwnId && (await this.admin.listChannels()).length > 0;
 
-    await copyMariaData(node, source, this.admin.acting());
+    await copyMariaData(node, source, this.admin.acting(), isForked ? 'forked' : 'logGone');
     const entries = last.sequence - lastCommon;
     if (isForked) node.note('rewound', { entries, by: 'mariadb-dump', ...(asFollower && { asFollower }) });
   }

@@ -4,6 +4,7 @@
  */
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import type { CopyReason } from '../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { isOlderVersion } from '../../cluster/servers/server-choice.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
@@ -28,9 +29,9 @@ export function inspectSourceLog(node: ServerNode, source: NodeId): Promise<Sour
   });
 }
 
-export function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConnection): Promise<void> {
+export function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConnection, reason: CopyReason): Promise<void> {
   const { programs, version } = node.installation;
-  return copyData(node, source, admin, {
+  return copyData(node, source, admin, reason, {
     dumper: [programs['mariadb-dump']!],
     client: programs['mariadb']!,
     loginLines: ['skip-ssl'],

@@ -109,7 +109,7 @@ class MariaMeshControl implements MeshControl {
     const mark = join(node.dir, 'joined');
     if (existsSync(mark)) return;
     if (node.source !== null && node.isFirstStart) await node.awaitNode(node.source);
-    if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting());
+    if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting(), 'empty');
     else if (!node.isFirstStart && node.readSetting().members.length > 1)
       throw new Error('its disk is empty, and no other node runs from which it could copy the data');
     await writeFile(mark, '');

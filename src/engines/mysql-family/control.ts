@@ -268,6 +268,8 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
   // which asks for a restart.
   const source = channel === undefined || channel.isRefused || leads ? null : channel.source;
   const hearsSource = channel?.isHeard ?? false;
+  // The same error number also stands for a fork.
+  const isPurged = channel?.isRefused === true && channel.read('Last_IO_Error').includes('purged');
   const cause = log.errant === undefined ? '' : 'took a write as a follower, and ';
   return {
     leads,
@@ -277,6 +279,7 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
     received: halt === null ? log.received : log.applied,
     source,
     hearsSource,
+    ...(isPurged && channel.source !== null && { logGoneAt: channel.source }),
     copy: null,
     degraded: leads && probe.hasFallenBack,
     // The binary log then has commits that InnoDB has only in its memory.

@@ -10,6 +10,7 @@ import { rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { pollUntil } from '../../cluster/os/poll.ts';
+import { copyReasons, type CopyReason } from '../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { listUserDatabases } from './accounts.ts';
@@ -212,6 +213,7 @@ export async function copyData(
   node: ServerNode,
   source: NodeId,
   admin: MysqlConnection,
+  reason: CopyReason,
   plan: CopyPlan,
 ): Promise<void> {
   const began = performance.now();
@@ -260,5 +262,5 @@ export async function copyData(
 
   const { size } = await stat(files.dump);
   await Promise.all([rm(files.dump), rm(files.accounts)]);
-  node.note('snapshot-installed', { from: source, bytes: size, ms: Math.round(performance.now() - began) });
+  node.note('snapshot-installed', { from: source, bytes: size, ms: Math.round(performance.now() - began), why: copyReasons[reason] });
 }

@@ -8,6 +8,7 @@ import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import { formatGtidSet, parseGtidSet, subtractGtids } from '../../replication/log/gtid-set.ts';
 import type { DroppedTail } from '../../model/dropped-rows.ts';
+import type { CopyReason } from '../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 import { FamilyControl, type BinlogFork, type FamilyProbe } from '../mysql-family/control.ts';
@@ -78,7 +79,7 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     const [channel] = await this.admin.listChannels();
     const { executed, uuid } = await this.admin.readGtids();
     const received = parseGtidSet(formatGtidSet(executed), channel?.received);
-    if (executed.size === 0) return this.#copy(node, source);
+    if (executed.size === 0) return this.#copy(node, source, 'empty');
 
     const log = node.reaches(source) ? await inspectSourceLog(node, source).catch(() => null) : null;
     // If the source is out of reach, only a server that followed it before goes on. Others wait for the supervisor.
@@ -86,11 +87,13 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
 
     const entries = countDiverged(received, log.executed);
     const isForked = entries > 0;
-    if (isForked && node.readSetting().options['rejoin'] === 'refuse') return;
-    // The source must still have all transactions that this server lacks.
-    if (entries === 0 && subtractGtids(log.purged, executed).size === 0) return this.startFollowing(source);
+    const mayCopy = node.readSetting().options['rejoin'] !== 'refuse';
+    if (isForked && !mayCopy) return;
+    // If the source has purged transactions that this server lacks, following fails, and the channel shows why.
+    const isLogGone = subtractGtids(log.purged, executed).size > 0;
+    if (!isForked && !(isLogGone && mayCopy)) return this.startFollowing(source);
 
-    await this.#copy(node, source);
+    await this.#copy(node, source, isForked ? 'forked' : 'logGone');
     const errant = formatGtidSet(subtractGtids(received, log.executed));
     const asFollower = errant.includes(uuid) && countFollowerWrites(executed, uuid) > 0;
     if (isForked)
@@ -176,9 +179,9 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     }
   }
 
-  async #copy(node: ServerNode, source: NodeId): Promise<void> {
+  async #copy(node: ServerNode, source: NodeId, reason: CopyReason): Promise<void> {
     await this.#removeChannel();
-    await copyMysqlData(node, source, this.admin.acting());
+    await copyMysqlData(node, source, this.admin.acting(), reason);
     await this.startFollowing(source);
   }
 

@@ -7,6 +7,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { text } from 'node:stream/consumers';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { formatGtidSet, parseGtidSet, type GtidSet } from '../../replication/log/gtid-set.ts';
+import type { CopyReason } from '../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { MysqlConnection } from '../mysql-family/connection.ts';
 import { askSource, copyData } from '../mysql-family/copy.ts';
@@ -32,13 +33,13 @@ export function inspectSourceLog(node: ServerNode, source: NodeId): Promise<Sour
   });
 }
 
-export function copyMysqlData(node: ServerNode, source: NodeId, admin: MysqlConnection): Promise<void> {
+export function copyMysqlData(node: ServerNode, source: NodeId, admin: MysqlConnection, reason: CopyReason): Promise<void> {
   const { programs, version } = node.installation;
   const readPosition = async (): Promise<string> =>
     formatGtidSet((await inspectSourceLog(node, source)).executed);
   const resetLog = /^8\.[01]\./.test(version) ? 'RESET MASTER' : 'RESET BINARY LOGS AND GTIDS';
   const formatAdoption = (position: string): string => `${resetLog}; SET GLOBAL gtid_purged = '${position}'`;
-  return copyData(node, source, admin, {
+  return copyData(node, source, admin, reason, {
     dumper: [programs['mysqldump']!, '--set-gtid-purged=OFF', '--no-tablespaces'],
     client: programs['mysql']!,
     loginLines: ['ssl-mode=DISABLED', 'get-server-public-key'],

@@ -168,6 +168,7 @@ export const logFields = {
     entry: 'string|null?',
     acknowledged: 'boolean|null?',
   },
+  /** Without `entries` of its own, the node is kept out because its leader has trimmed the log that it needs. */
   'kept-out': { after: 'string', entries: 'number' },
   /** A client has deleted a key that the leader does not have, and that a lost write may have created. */
   'deleted-absent': { key: 'string|null', hash: 'number|null', after: 'string' },
@@ -183,6 +184,8 @@ export const logFields = {
     ms: 'number',
     unlisted: 'number?',
     warning: 'string?',
+    /** Only from a database server. A built-in leader gives the reason in `snapshot-taken`. */
+    why: 'string?',
   },
   'snapshot-sent': { for: 'string', at: 'string', meanwhile: 'number' },
   'snapshot-abandoned': { for: 'string', at: 'string', why: 'string' },

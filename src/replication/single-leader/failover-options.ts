@@ -46,7 +46,7 @@ export const failoverOptions: readonly OptionSpec[] = [
   wordOption(
     'rejoin',
     ['discard', 'keep', 'refuse'],
-    'what a returning node does with writes that the leader lacks: discard them, save them, or refuse to rejoin',
+    'what a returning node does with writes that the leader lacks: discard them, save them, or refuse to rejoin; refuse also keeps out a follower whose log is gone at the leader',
   ),
 ];
 

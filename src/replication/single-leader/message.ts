@@ -84,6 +84,8 @@ export type Reject = {
     | ({ readonly reason: 'fork'; readonly fork: Position } & RejoinTerms)
     /** The subscriber must copy this snapshot first, and then subscribe again. */
     | ({ readonly reason: 'needs-snapshot'; readonly offer: SnapshotOffer } & RejoinTerms)
+    /** The leader has trimmed entries that the subscriber needs, and `rejoin=refuse` forbids a snapshot. */
+    | { readonly reason: 'log-gone' }
     /** The subscriber cannot use the pages of this log, so it halts. */
     | { readonly reason: 'page-size'; readonly pageSize: number }
     /** The logs have different chain hashes at the same position. Nothing can reconcile them, so the follower stops. */

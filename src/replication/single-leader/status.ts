@@ -57,7 +57,7 @@ export interface SingleLeaderStatus extends ReplicaStatus {
    * undone.
    */
   readonly rewinding: boolean;
-  /** True while it has writes that the leader lacks, and the setting `rejoin` does not let it discard them. */
+  /** True while the setting `rejoin` does not let it discard writes that the leader lacks, or replace its trimmed log. */
   readonly keptOut: boolean;
   /** It has only the published part of the tables, so it can never lead. */
   readonly hasSubset: boolean;

@@ -10,6 +10,7 @@ import { readFile } from 'node:fs/promises';
 import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import { assert } from '../../../lib/assert.ts';
 import type { DroppedTail } from '../../../model/dropped-rows.ts';
+import type { CopyReason } from '../../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import { identify, killIdentity } from '../../../cluster/os/process-identity.ts';
@@ -63,8 +64,8 @@ export class PhysicalControl implements LeaderControl {
   readonly #reloads = new SerialQueue();
   #applyDelay: ServerPace['applyDelay'];
   #keys = 0;
-  /** `#checkSource` has found that this standby can never catch up with `#source`, and needs a new base backup. */
-  #needsCopy = false;
+  /** Why this standby can never catch up with `#source`, and needs a new base backup. `#checkSource` finds it. */
+  #copyReason: CopyReason | undefined;
   /** Caches `#explainPause` for one replay position, so that each probe need not read the log. */
   #pause: { readonly applied: number; readonly reason: string | null } | null = null;
   #nextCheck = performance.now() + checkMs;
@@ -95,8 +96,10 @@ export class PhysicalControl implements LeaderControl {
     const keys = this.#view.isAttached ? -1 : this.#keys;
     const status = { ...read, keys, ...(isPaused && (await this.#explainPause(read.applied))) };
     if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
+    if (this.#copyReason === undefined) return status;
     // To get its copy, a standby reports no source. The supervisor then calls `follow`, which asks for a restart.
-    return this.#needsCopy ? { ...status, source: null, hearsSource: false } : status;
+    const logGoneAt = this.#copyReason === 'logGone' && { logGoneAt: this.#source! };
+    return { ...status, source: null, hearsSource: false, ...logGoneAt };
   }
 
   async begin(node: ServerNode): Promise<void> {
@@ -201,7 +204,7 @@ export class PhysicalControl implements LeaderControl {
 
   async #setSource(source: NodeId | null): Promise<void> {
     this.#source = source;
-    this.#needsCopy = false;
+    this.#copyReason = undefined;
     writeStandbyPlan(this.#node.dir, { source, repair: null });
     await this.configure();
   }
@@ -239,16 +242,16 @@ export class PhysicalControl implements LeaderControl {
     await this.#reloads.run(() => fitStandbySlots(this.#lines.steps, this.#view));
   }
 
-  /** `isForked`: this server has WAL that `source` lacks. `#needsCopy` counts only if `source` is still the same. */
+  /** `isForked`: this server has WAL that `source` lacks. `#copyReason` counts only if `source` is still the same. */
   async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
     const { leads } = await this.#probe.read();
-    const needsCopy = this.#needsCopy && source === this.#source;
-    if (!leads && !isForked && !needsCopy) {
+    const why = source === this.#source ? this.#copyReason : undefined;
+    if (!leads && !isForked && why === undefined) {
       await this.#setSource(source);
       return 'done';
     }
     // A primary writes a checkpoint when it stops, so its log forks even in a switchover.
-    writeStandbyPlan(this.#node.dir, { source, repair: needsCopy ? 'copy' : 'rewind' });
+    writeStandbyPlan(this.#node.dir, { source, repair: why === undefined ? 'rewind' : 'copy', why });
     return 'restart';
   }
 
@@ -292,8 +295,8 @@ export class PhysicalControl implements LeaderControl {
     last.close();
   }
 
-  /** Sets `#needsCopy`. A standby retries for ever if its source has removed WAL that it needs, or is of another `initdb`. */
-  async #checkSource(source: NodeId, { branch, applied }: ServerStatus): Promise<void> {
+  /** Sets `#copyReason`. A standby retries for ever if its source has removed WAL that it needs, or is of another `initdb`. */
+  async #checkSource(source: NodeId, { branch, received }: ServerStatus): Promise<void> {
     const node = this.#started;
     if (
       node === null ||
@@ -305,19 +308,19 @@ export class PhysicalControl implements LeaderControl {
     // No second check starts while this one runs.
     this.#nextCheck = Infinity;
     const signal = AbortSignal.any([node.signal, AbortSignal.timeout(20_000)]);
-    const needsCopy = await askPgSource(
+    const reason = await askPgSource(
       node,
       source,
-      async (connection) => {
+      async (connection): Promise<CopyReason | undefined> => {
         const { system } = await readPgFacts(connection);
         const hasSameSystemId = branch!.endsWith(`@${system}`);
-        if (hasSameSystemId) return (await readOldestWal(connection)) > applied;
+        if (hasSameSystemId) return (await readOldestWal(connection)) > received ? 'logGone' : undefined;
         // A copy would discard this standby's own data, which `rejoin=refuse` forbids.
-        return node.readSetting().options['rejoin'] !== 'refuse';
+        return node.readSetting().options['rejoin'] === 'refuse' ? undefined : 'unrelated';
       },
       signal,
-    ).catch(() => false);
-    if (source === this.#source) this.#needsCopy = needsCopy;
+    ).catch(() => this.#copyReason);
+    if (source === this.#source) this.#copyReason = reason;
     this.#nextCheck = performance.now() + checkMs;
   }
 }

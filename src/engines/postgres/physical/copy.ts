@@ -6,6 +6,7 @@
 import { copyFile, mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pollUntil } from '../../../cluster/os/poll.ts';
+import { copyReasons, type CopyReason } from '../../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { newFileCopyMode } from '../../../cluster/servers/disks/copy-files.ts';
@@ -37,7 +38,7 @@ const emptyDirs = new Set([
 const skippedFiles = /^(?:postmaster\.|pgsql_tmp|pg_internal\.init|backup_label|standby\.signal)/;
 
 /** Replaces the data of a node with a copy of those of `source`. It waits while a fault cuts the link. */
-export async function copyPgSource(node: ServerNode, source: NodeId): Promise<void> {
+export async function copyPgSource(node: ServerNode, source: NodeId, reason: CopyReason): Promise<void> {
   const tool = node.installation.programs['pg_basebackup'];
   const began = performance.now();
   let failures = 0;
@@ -65,6 +66,7 @@ export async function copyPgSource(node: ServerNode, source: NodeId): Promise<vo
     from: source,
     bytes: await measureFiles(locatePgFiles(node.dir).data),
     ms: Math.round(performance.now() - began),
+    why: copyReasons[reason],
     ...(tool === undefined
       ? { warning: 'the copy bypassed the link, because pg_basebackup is not installed' }
       : {}),

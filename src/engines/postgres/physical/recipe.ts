@@ -54,14 +54,14 @@ async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPla
   const mayDiscard = node.readSetting().options['rejoin'] !== 'refuse';
   const repair = plan.repair ?? (wasPrimary && mayDiscard ? 'rewind' : null);
   // The plan is stored first, so that the next start resumes it after a kill.
-  writeStandbyPlan(node.dir, { source, repair });
+  writeStandbyPlan(node.dir, { source, repair, why: plan.why });
 
   if (!hasPgData(node.dir)) {
     if (node.isFirstStart) await awaitFirstCopy(node, source);
-    if (!hasPgData(node.dir)) await copyPgSource(node, source);
+    if (!hasPgData(node.dir)) await copyPgSource(node, source, plan.why ?? 'empty');
   } else if (repair !== null && node.reaches(source)) {
     const isRewound = repair === 'rewind' && (await rewindPgData(node, source));
-    if (!isRewound) await copyPgSource(node, source);
+    if (!isRewound) await copyPgSource(node, source, plan.why ?? 'forked');
   }
 
   writePgFile(node.dir, locateStandbySignal(node.dir), '');

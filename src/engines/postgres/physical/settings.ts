@@ -1,6 +1,7 @@
 /** The settings of a node under streaming replication, and the files in which its role outlasts a restart. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { CopyReason } from '../../../replication/log/copy-reasons.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { buildPgConninfo, type PgSettings } from '../config.ts';
@@ -13,6 +14,8 @@ export interface StandbyPlan {
   readonly source: NodeId | null;
   /** The data cannot follow `source` as they are. The next start mends that. */
   readonly repair: 'rewind' | 'copy' | null;
+  /** The reason for the repair `copy`. */
+  readonly why?: CopyReason | undefined;
 }
 
 export function readStandbyPlan(dir: string): StandbyPlan {

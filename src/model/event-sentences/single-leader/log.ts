@@ -1,5 +1,6 @@
 import type { logFields } from '../../../replication/events/event-fields.ts';
 import { describeBytes } from '../../../lib/size.ts';
+import { copyReasons } from '../../../replication/log/copy-reasons.ts';
 import { writeKinds } from '../../../replication/log/entry.ts';
 import { describeConfig, listNotableSettings } from '../../../replication/single-leader/observer/wording.ts';
 import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from '../sentence.ts';
@@ -49,7 +50,7 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
     loss: ({ key, at }) => `discards ${key ?? at}`,
   },
   'kept-out': (who, { entries }) =>
-    `${who} stayed out with ${sayCount(entries, 'entry')} that the leader lacks`,
+    entries === 0 ? `${who} stayed out: ${copyReasons.logGone}` : `${who} stayed out with ${sayCount(entries, 'entry')} that the leader lacks`,
   'deleted-absent': (who, { key }) =>
     `${who} was asked to delete ${key ?? 'more keys'}, which it did not have`,
   trimmed: (who, { to }) => `${who} trimmed its log up to ${sayEntry(to)}`,
@@ -59,8 +60,8 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
     `${who} took a ${sayIf(locking, 'locking ')}snapshot of ${sayCount(keys, 'key')} for ${follower}: ${why}`,
   'snapshot-progress': (who, { from, bytes, totalBytes }) =>
     `${who} had copied ${describeBytes(bytes)} of ${describeBytes(totalBytes)} from ${from}`,
-  'snapshot-installed': (who, { from, keys, bytes, ms }) =>
-    `${who} installed a snapshot${keys === undefined ? sayIf(bytes, ` of ${describeBytes(bytes ?? 0)}`) : ` of ${sayCount(keys, 'key')}`} from ${from ?? 'its leader'} in ${sayTime(ms)}`,
+  'snapshot-installed': (who, { from, keys, bytes, ms, why }) =>
+    `${who} installed a snapshot${keys === undefined ? sayIf(bytes, ` of ${describeBytes(bytes ?? 0)}`) : ` of ${sayCount(keys, 'key')}`} from ${from ?? 'its leader'} in ${sayTime(ms)}${sayIf(why, `: ${why}`)}`,
   'snapshot-sent': (who, { for: follower }) => `${who} finished sending its snapshot to ${follower}`,
   'snapshot-abandoned': (who, { for: follower, why }) =>
     `${who} gave up the snapshot for ${follower}: ${why}`,

@@ -3,6 +3,7 @@ import { type SingleLeaderNode, type SingleLeaderSnapshot, withLeaders } from '.
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/log/position-view.ts';
 import { whyNotServing } from '../../../replication/single-leader/observer/leadership-findings.ts';
+import { describeKeptOut } from '../../../replication/single-leader/observer/wording.ts';
 import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import {
   chosen,
@@ -79,7 +80,7 @@ function behindMark(node: SingleLeaderNode, mark: PositionView): UnmetReason {
   if (node.applied === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
   if (node.lag.forked === null) return "has a log that replab cannot compare with the leader's";
   if (node.stopped !== null) return node.stopped;
-  if (node.keptOut === true) return 'stays out with writes that the leader lacks';
+  if (node.keptOut === true) return describeKeptOut(node.id, node.lag.forked).text;
   const joins = describeJoin({ member: node.member!, copy: node.copy }, node.behind);
   if (joins !== null) return joins;
   if (node.rewinding === true) return 'waits for the leader, to compare logs';

@@ -64,7 +64,9 @@ export class LeaderLossDetector {
     const runs = this.#dependencies.nodes.some((node) => node.id === leader && node.state === 'running');
     const isVacant = snapshot.servers.some((one) => one.id === leader && !one.status.leads);
     const isHealthy = runs && !isVacant && this.#dependencies.faults.linksPass(id, leader);
-    const misses = isVacant || (!status.hearsSource && (before.hasHeard || !isHealthy));
+    // If its log is gone at the leader, the follower has lost its connection without any failure of the leader.
+    const expectsStream = before.hasHeard && status.logGoneAt !== leader;
+    const misses = isVacant || (!status.hearsSource && (expectsStream || !isHealthy));
     const contact = {
       leader,
       hasHeard: before.hasHeard || (status.hearsSource && status.source === leader),

@@ -37,6 +37,8 @@ export class Reconciler {
       if (id === chosen || this.#running.has(id) || !this.#world.faults.linksPass(id, chosen)) continue;
       const relation = judgeServer(snapshot.lineage, leader.status, status);
       const isForked = relation === 'forked' || (relation === 'unrelated' && status.source !== chosen);
+      // A follower whose log is gone at the leader would answer an order with a full copy.
+      if (status.logGoneAt === chosen && !isForked && snapshot.options['rejoin'] === 'refuse') continue;
       if (this.#needsOrder(snapshot, server, isForked))
         this.#run(id, () => this.#follow(snapshot, server, isForked));
     }

@@ -27,11 +27,12 @@ export function describeDivergence(compared: ComparedData['compared']): HealthNo
   };
 }
 
-export function describeKeptOut(node: string): HealthNote {
-  return {
-    text: 'stays out with writes that the leader lacks (rejoin is refuse)',
-    brief: `${node} stays out`,
-  };
+export const goneLog = 'needs a part of the log that the leader has removed';
+
+/** `rejoin=refuse` keeps a node out if its log has forked from the leader's, or ends before the leader's log begins. */
+export function describeKeptOut(node: string, isForked: boolean): HealthNote {
+  const state = isForked ? 'stays out with writes that the leader lacks' : `${goneLog}, and stays out`;
+  return { text: `${state} (rejoin is refuse)`, brief: `${node} stays out` };
 }
 
 /** `sync`, and the settings of the log and of failover that differ from their defaults. */

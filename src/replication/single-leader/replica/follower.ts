@@ -154,6 +154,7 @@ export class Follower {
   /** The log now has the entries of the append. It ended at `lastBefore`. */
   #onReceived({ entries, committed }: Append, lastBefore: Position): void {
     this.#accepted = true;
+    this.rejoin.isKeptOut = false;
     const changesSettings = entries.some((entry) => entry.body.kind === 'config');
     if (changesSettings) this.#core.forgetConfig();
     this.#core.receivedInTurn.push(...entries.filter(({ at }) => at.index > lastBefore.index));
@@ -170,6 +171,7 @@ export class Follower {
    *
    *     fork            the entries after it are from a deposed leader: undo them (rewind), and open a new stream
    *     needs-snapshot  copy a snapshot, and then open a new stream
+   *     log-gone        the leader has trimmed the next entries, and may send no snapshot: stay out
    *     diverged        the logs hold different entries at one position: halt
    */
   onReject(message: Reject): void {
@@ -180,6 +182,8 @@ export class Follower {
         return;
       case 'needs-snapshot':
         return this.#onOffer(message.offer);
+      case 'log-gone':
+        return this.rejoin.stayOut(this.#core.store.log.last());
       case 'diverged':
         return this.#haltFor(divergedAt(message.at));
       case 'page-size':

@@ -5,6 +5,8 @@
  *     discard   the node records the writes, and follows
  *     keep      the same, and it marks them for `lost --restore`
  *     refuse    the node changes nothing and does not follow: it is *kept out*. It still votes
+ *
+ * `refuse` also keeps out a follower that needs a snapshot because the leader has trimmed its part of the log.
  */
 import type { DiscardedEntry } from '../../log/discarded.ts';
 import { writeKinds, type Entry } from '../../log/entry.ts';
@@ -33,10 +35,16 @@ export class Rejoin {
     const hasWrites = (): boolean =>
       writeKinds.some((kind) => (log.newest(kind)?.at ?? log.base()).index > fork.index);
     const refuses = this.setting === 'refuse' && hasWrites();
-    if (refuses && !this.isKeptOut)
-      this.#core.trace('kept-out', { after: formatPosition(fork), entries: log.last().index - fork.index });
-    this.isKeptOut = refuses;
+    if (refuses) this.stayOut(fork);
+    else this.isKeptOut = false;
     return !refuses;
+  }
+
+  /** `fork` is the last position that the log shares with the leader's. */
+  stayOut(fork: Position): void {
+    const entries = this.#core.store.log.last().index - fork.index;
+    if (!this.isKeptOut) this.#core.trace('kept-out', { after: formatPosition(fork), entries });
+    this.isKeptOut = true;
   }
 
   /** Records entries that the log is about to lose, with all that shows whether they were acknowledged. */

@@ -8,6 +8,7 @@
  *     the leader has trimmed entry 6            `reject{needs-snapshot}`, which offers a full copy
  *     both have 5, with different chain hashes  `reject{diverged}`: the follower halts
  */
+import { copyReasons, type CopyReason } from '../../log/copy-reasons.ts';
 import { epochAt, formatPosition, samePosition, type Position } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { QuorumWatch } from './quorum-watch.ts';
@@ -107,8 +108,10 @@ export class Subscriptions {
 
     const fork = log.fork(message.epochs, message.last);
     const why = this.#findSnapshotReason(message, fork);
-    if (why !== null) {
-      this.#takeSnapshot(peer, input, message, why);
+    if (why === 'logGone' && message.last.index > 0 && this.#core.settings.rejoin === 'refuse') {
+      this.#core.send(input.from, { ...answer, reason: 'log-gone' });
+    } else if (why !== null) {
+      this.#takeSnapshot(peer, input, message, copyReasons[why]);
     } else if (fork.index < message.last.index) {
       this.#core.send(input.from, { ...answer, reason: 'fork', fork, rejoin: this.#core.settings.rejoin });
     } else if (log.chainAt(fork) !== message.chain) {
@@ -122,12 +125,12 @@ export class Subscriptions {
     return false;
   }
 
-  #findSnapshotReason({ last, baseIndex }: Subscribe, fork: Position): string | null {
+  #findSnapshotReason({ last, baseIndex }: Subscribe, fork: Position): CopyReason | null {
     const { log, state } = this.#core.store;
-    if (last.index === 0 && state.digest().value !== 0) return 'it has no data';
-    if (fork.index < baseIndex) return 'it cannot undo the entries that the leader lacks';
+    if (last.index === 0 && state.digest().value !== 0) return 'empty';
+    if (fork.index < baseIndex) return 'forked';
     // A follower that can rewind does that first.
-    return fork.index === last.index && fork.index < log.base().index ? 'its part of the log is gone' : null;
+    return fork.index === last.index && fork.index < log.base().index ? 'logGone' : null;
   }
 
   #takeSnapshot(peer: Peer, input: MessageInput, { stream }: Subscribe, why: string): void {

@@ -21,7 +21,7 @@ export const supervisedOptions: readonly OptionSpec[] = [
   wordOption(
     'rejoin',
     ['discard', 'refuse'],
-    'a node returns with writes that the leader lacks: it discards them, or stays out',
+    'a node returns with writes that the leader lacks: it discards them, or stays out; refuse also keeps out a follower whose log is gone at the leader',
   ),
 ];
 

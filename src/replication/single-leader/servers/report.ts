@@ -49,7 +49,7 @@ import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 import { electionFinding, noLeaderFinding, shortfallFinding } from '../observer/leadership-findings.ts';
 import { formatDistance } from '../../status/distance.ts';
-import { degradedSync, describeDivergence, describeKeptOut, forkedLog } from '../observer/wording.ts';
+import { degradedSync, describeDivergence, describeKeptOut, forkedLog, goneLog } from '../observer/wording.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -147,7 +147,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
   const { lag, behind } = measureLag(server, seen);
   const received = positionView(at(status.received));
   const applied = positionView(at(status.applied));
-  const keptOut = lag.forked === true && options['rejoin'] === 'refuse';
+  const keptOut = (lag.forked === true || isLogGone(status, leading)) && options['rejoin'] === 'refuse';
   const gtids = leading.length === 0 ? null : findErrant(leading[0]!.status, status);
   const errant = gtids === null ? status.errant : formatGtidSet(gtids);
   const isOldLeader = status.leads && id !== leading[0]?.id;
@@ -428,12 +428,13 @@ function findTrouble(
     view.errant === undefined
       ? note
       : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
-  if (view.keptOut) return caution(withGtids(describeKeptOut(id)), encodeAdvice('set', ['rejoin=discard']));
+  if (view.keptOut) return caution(withGtids(describeKeptOut(id, view.lag.forked === true)), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
   const hasErrantOwnWrite = view.errant !== undefined && (status.gtids?.followerWrites ?? 0) > 0;
   if (status.errant !== undefined || hasErrantOwnWrite)
     return caution(withGtids({ ...forkedLog, text: 'took a write as a follower' }));
   if (view.lag.forked === true) return caution(withGtids(forkedLog));
+  if (isLogGone(status, leading)) return caution(goneLog);
   if (status.degraded) return caution(degradedSync);
 
   // The rest concerns a follower's link to its leader.
@@ -447,6 +448,10 @@ function findTrouble(
   const relay = answered.find((server) => server.id === status.source && !server.status.leads);
   if (!status.hearsSource) return caution(`does not hear ${relay?.id ?? leader}`);
   return hearsLeader({ id, status }, leader, answered) ? null : caution(`does not hear ${leader}`);
+}
+
+function isLogGone({ logGoneAt }: ServerStatus, [leader]: SeenServers['leading']): boolean {
+  return leader !== undefined && logGoneAt === leader.id;
 }
 
 /** A cascading follower hears the leader through other followers. Such a chain can also be a circle. */

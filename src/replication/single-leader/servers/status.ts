@@ -50,6 +50,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly source: NodeId | null;
   /** Its connection to `source` works. The engine must notice a silence within about `election-timeout`. */
   readonly hearsSource: boolean;
+  /** The node that has removed log which this follower needs from it. Only a full copy helps, and `source` is null. */
+  readonly logGoneAt?: NodeId;
   /** The progress of a full copy of the data; null if there is none. */
   readonly copy: { readonly bytes: number; readonly totalBytes: number } | null;
   /** A leader acknowledges writes although fewer followers have them than `sync` asks for. */

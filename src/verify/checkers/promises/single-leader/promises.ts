@@ -49,7 +49,7 @@ function factsOf(
     isEverywhere,
     shards,
     whyOneCopy: readsLeader && lost === null ? explainOneCopy(moved, failovers) : null,
-    whyDiverging: ended.discarded === null ? null : explainDivergence(failovers),
+    whyDiverging: explainDivergence(failovers, ended.discarded !== null),
     whyStale: readsLeader
       ? `${moved}, and a client may read at the old leader until it hears of that`
       : `reads go to ${readsOneNode ? read : (readPolicyWords[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
@@ -69,11 +69,11 @@ function explainOneCopy(moved: string | null, failovers: FailoverCourse): string
     : null;
 }
 
-function explainDivergence(failovers: FailoverCourse): string | null {
-  if (!failovers.wasAlways('fencing', 'on')) return 'with --fencing off, a replaced leader goes on leading';
+function explainDivergence(failovers: FailoverCourse, mayHaveForked: boolean): string | null {
+  if (mayHaveForked && !failovers.wasAlways('fencing', 'on')) return 'with --fencing off, a replaced leader goes on leading';
   return failovers.wasAlways('rejoin', 'discard', 'keep')
     ? null
-    : 'with --rejoin refuse, a node keeps the writes that the leader lacks';
+    : 'with --rejoin refuse, a node that cannot continue its log stays out';
 }
 
 type Rule = (facts: Facts) => Promised;
