@@ -77,7 +77,7 @@ export interface ChangeCall extends Pick<MethodCall<'node-rm'>, 'item' | 'signal
 }
 
 export interface Removal extends ChangeCall {
-  /** The user gives up writes that only the node has, if it is down. */
+  /** The user gives up writes that only the node has, if it is down. On a real engine, the user accepts an outage. */
   readonly isForced: boolean;
   /** Tells all replicas that the node shall leave. */
   announce(): void;

@@ -38,7 +38,7 @@ export const nodeCommand = defineCommand({
   summary: 'add a node to a running cluster, or remove one permanently',
   notes: [
     '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact log position, and then the entries after that position. Writes continue meanwhile. The node counts towards `sync` and majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node still joins.',
-    '`rm` removes the node from the membership, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
+    '`rm` removes the node from the membership, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node. On a real engine, `--force` removes it even if too few working nodes remain.',
     'In a leaderless cluster, a new node takes over its share of the partitions, and a removed node gives its own to the others. Meanwhile each write waits for the old and the new replicas. Fewer than w replicas of a key may be down. The removed node itself must be running, because it may have the last copy of a write; `--force` accepts losing those writes.',
     'If the node has kept lost writes under `--rejoin keep`, run `replab lost --restore` first. Otherwise `rm` prints them one last time (`kept` in `--json`).',
     'Membership changes run one at a time, and need a leader unless the mode is leaderless. CouchDB does not support them. `reset` and `down --keep` keep the new membership. A removed node is dropped from all faults. During a partition, a new node joins the group of the leader.',
@@ -58,7 +58,7 @@ export const nodeCommand = defineCommand({
       'add: throttle the initial copy to a rate such as 1MB/s, with a `link` fault',
       checkRate,
     ),
-    force: flag('rm: remove a leaderless node even if it is down'),
+    force: flag('rm: remove a leaderless node that is down, or a server that the cluster needs'),
     background: flag('add: return as soon as the node has started'),
   },
   effectCheck: () => ['status'],

@@ -70,11 +70,14 @@ export const memberErrors = {
     (f) =>
       `Change the setting first: \`replab set${c(f)} ${f.instead}\`.${f.needsAnyNode === true ? ` Or add another node first: \`replab node${c(f)} add\`.` : ''}`,
   ),
-  'too-few-left': defineError<CauseFact | 'awaited' | 'asker'>(
+  'too-few-left': defineError<CauseFact | 'awaited' | 'asker' | 'isForcible'>(
     refused,
     (f) => `The cluster cannot do without ${f.node} now.`,
     (f) => `${detail(f, 'Too few other nodes answer.')} ${because(f, '')}`.trim(),
-    (f) => endCause(f, seeStatus(f)),
+    (f) => {
+      const force = ` Or accept the outage: \`replab node${c(f)} rm ${f.node} --force\`.`;
+      return `${endCause(f, seeStatus(f))}${f.isForcible ? force : ''}`;
+    },
   ),
   'member-absent': defineError<CauseFact | 'awaited'>(
     refused,

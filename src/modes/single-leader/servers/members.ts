@@ -1,4 +1,6 @@
 import { checkOptions } from '../../../replication/options/check-options.ts';
+import { findTooFewLeft } from '../../../replication/single-leader/operator/removal.ts';
+import { readSettings } from '../../../replication/single-leader/settings.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import type {
@@ -12,6 +14,8 @@ import { finishStep } from './change-leader.ts';
 import { pollAllServers, type LiveServer, type RoundSnapshot } from './round-snapshot.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 
+type LedSnapshot = RoundSnapshot & { readonly leader: LiveServer };
+
 /** A Sentinel asks the master for its replicas every ten seconds. */
 const discoveryMs = 25_000;
 
@@ -22,7 +26,7 @@ export function createServerMembers(
 ): MemberOperator {
   const { spec } = dependencies;
   const cluster = spec.name;
-  const pollLeader = async (): Promise<RoundSnapshot & { readonly leader: LiveServer }> => {
+  const pollLeader = async (): Promise<LedSnapshot> => {
     const snapshot = await pollAllServers(dependencies);
     const { leader } = snapshot;
     // An old leader is no source: it lacks the writes of the chosen one.
@@ -40,7 +44,8 @@ export function createServerMembers(
     },
     settle: ({ item }) => awaitDiscovery(dependencies, item),
     async release(node, removal) {
-      const { leader, options } = await pollLeader();
+      const snapshot = await pollLeader();
+      const { leader, options } = snapshot;
       const remaining = spec.nodes.filter((id) => id !== node);
       const mode = dependencies.kind.descriptor;
       const mistake = remaining.length === 0 ? null : checkOptions(mode, options, remaining);
@@ -58,6 +63,7 @@ export function createServerMembers(
           advice: `Change it first: \`replab set -c ${cluster} ${name}=${mode.options.find((one) => one.name === name)?.fallback}\`.`,
         });
       }
+      if (!removal.isForced) refuseIfNeeded(dependencies, snapshot, node);
       const handedOver: Led[] = [];
       if (leader.id === node) {
         removal.item({ progress: `${node} hands over` });
@@ -73,6 +79,25 @@ export function createServerMembers(
       };
     },
   };
+}
+
+/** Refuses to remove a working node that a majority or `sync` needs, because other nodes are down or cut off. */
+function refuseIfNeeded(
+  { spec, faults }: OperatorDependencies,
+  { leader, servers, options }: LedSnapshot,
+  node: NodeId,
+): void {
+  const works = ({ id, status }: LiveServer): boolean =>
+    id === leader.id ||
+    (faults.linksPass(id, leader.id) && status.stopped === null && status.logGoneAt === undefined);
+  const shortfall = findTooFewLeft(node, {
+    remaining: spec.nodes.filter((id) => id !== node),
+    working: servers.filter(works).map(({ id }) => id),
+    sync: readSettings({ sync: options['sync'] ?? 'none' }).sync,
+    needsMajority: leader.control.elect !== undefined || options['failover'] === 'quorum',
+  });
+  if (shortfall !== null)
+    throw new ReplabError('too-few-left', { cluster: spec.name, node, ...shortfall, isForcible: true });
 }
 
 async function awaitDiscovery(dependencies: OperatorDependencies, item: ChangeCall['item']): Promise<void> {

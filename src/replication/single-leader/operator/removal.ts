@@ -10,7 +10,7 @@ import { majorityOf } from '../../quorum.ts';
 import { copiesRequired } from '../ack-rule.ts';
 import { countsDisk, fullMembersOf } from '../membership.ts';
 import { successorOf, type AnsweredNode } from './promotion.ts';
-import { formatSync, readSettings } from '../settings.ts';
+import { formatSync, readSettings, type Settings } from '../settings.ts';
 
 /** The replicas of a shard that answer, and the newest leader among them. */
 export interface LedShard {
@@ -22,6 +22,15 @@ interface Shortfall {
   readonly detail: string;
   /** A node that would have to take part. */
   readonly awaited: NodeId;
+}
+
+interface RemainingCluster {
+  /** The members after the removal. */
+  readonly remaining: readonly NodeId[];
+  /** The leader, and the nodes that it can count on now. */
+  readonly working: readonly NodeId[];
+  readonly sync: Settings['sync'];
+  readonly needsMajority: boolean;
 }
 
 export type Obstacle =
@@ -52,19 +61,27 @@ export function findObstacle(node: NodeId, shard: LedShard): Obstacle | null {
     return { ...needed, instead: `sync=${other ?? 'none on-sync-lost=block'}`, needsAnyNode: false };
   }
 
-  // Enough working nodes must remain. The removal of a node that does no work makes nothing worse.
+  const shortfall = findTooFewLeft(node, { remaining, working, sync, needsMajority: failover === 'quorum' });
+  return shortfall && { code: 'too-few-left', ...shortfall };
+}
+
+/** Says which rule would lack working nodes without `node`. The removal of a node that does no work makes nothing worse. */
+export function findTooFewLeft(
+  node: NodeId,
+  { remaining, working, sync, needsMajority }: RemainingCluster,
+): Shortfall | null {
   if (!working.includes(node)) return null;
   const absent = remaining.filter((id) => !working.includes(id));
   const copies = copiesRequired(sync, remaining.length);
   const needs = [
     { by: 'The cluster', nodes: 1 },
-    { by: 'A majority', nodes: failover === 'quorum' ? majorityOf(remaining.length) : 0 },
-    { by: `The setting sync=${needed.sync}`, nodes: copies.count + 1 },
+    { by: 'A majority', nodes: needsMajority ? majorityOf(remaining.length) : 0 },
+    { by: `The setting sync=${formatSync(sync)}`, nodes: copies.count + 1 },
   ];
   const unmet = needs.find(({ nodes }) => nodes > remaining.length - absent.length);
   if (unmet === undefined) return null;
   const detail = `${unmet.by} would need ${unmet.nodes} of ${remaining.join(', ')}, but ${absent.join(', ')} cannot take part`;
-  return { code: 'too-few-left', detail, awaited: absent[0]! };
+  return { detail, awaited: absent[0]! };
 }
 
 /**
