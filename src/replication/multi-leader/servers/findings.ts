@@ -6,6 +6,7 @@
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { listDivergedFindings, type ComparedData } from '../../status/comparisons.ts';
+import { listSlotFindings } from '../../status/inactive-slots.ts';
 import type { ReportedFinding } from '../../status/observer.ts';
 import { findBrokenPaths } from '../observer/findings.ts';
 import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
@@ -55,7 +56,7 @@ export function listMeshFindings(round: MeshRound, data: ComparedData): readonly
     if (unheard.length > 0)
       found.push({ level: 'caution', node: node.id, text: `does not hear ${someOf(unheard)}`, next: null });
   }
-  return found;
+  return [...found, ...listSlotFindings(answered)];
 }
 
 /** The sources that run, and that a node does not hear. A halt explains a silence, so it does not count. */

@@ -1,12 +1,13 @@
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
+import type { SlotStatus } from '../../status/inactive-slots.ts';
 
 /**
  * The status of one server of a *mesh*: database servers that all take writes, and copy those of others. The status of
  * an idle server must stay the same, because the digest is computed only while the status does not change. `stopped`
  * stays null when replication halts, because the server still serves clients.
  */
-export interface MeshStatus extends ReplicaStatus {
+export interface MeshStatus extends ReplicaStatus, SlotStatus {
   /** The position of its own writes, in the unit of the engine. It may also grow for other reasons. */
   readonly written: number;
   /** For each other server, the `written` up to which reads here show that server's writes. A missing server counts as 0. */
