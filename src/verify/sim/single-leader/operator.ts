@@ -27,6 +27,8 @@ import {
   findHeirs,
   switchoverSteps,
 } from '../../../replication/single-leader/operator/failover-steps.ts';
+import { connectivityUnder } from '../../../faults/connectivity.ts';
+import type { Reaches } from '../../../replication/single-leader/operator/electorate.ts';
 import { promotionSteps } from '../../../replication/single-leader/operator/promotion-steps.ts';
 import {
   nextEpochNumber,
@@ -197,7 +199,7 @@ export class SingleLeaderOperator extends Operator {
   promote(to: NodeId | null, force: boolean): void {
     const node = to ?? successorOf(this.#answering())?.id ?? null;
     if (node === null) return;
-    const steps = promotionSteps({ ...this.#plan, node, force });
+    const steps = promotionSteps({ ...this.#plan, reaches: this.#readCuts(), node, force });
     this.#start(steps, { name: `promote ${node}`, force, findParticipants: (polled) => polled });
   }
 
@@ -220,6 +222,7 @@ export class SingleLeaderOperator extends Operator {
     let old: NodeId | null = null;
     const steps = (name === 'failover' ? failoverSteps : switchoverSteps)({
       ...this.#plan,
+      ...(name === 'switchover' && { reaches: this.#readCuts() }),
       node: rng.chance(0.3) ? rng.pick(this.#world.ids) : null,
       killsOld: rng.chance(0.2),
       onChosen: (_, replaced) => void (old = replaced),
@@ -227,6 +230,12 @@ export class SingleLeaderOperator extends Operator {
     const findParticipants: Promoting['findParticipants'] = (polled) =>
       name === 'switchover' ? polled : findHeirs({}, polled, old);
     this.#start(steps, { name, force: false, findParticipants });
+  }
+
+  /** No handover crosses a cut that is in force when it begins. */
+  #readCuts(): Reaches {
+    const { cutBy } = connectivityUnder(this.#world.ids, this.#world.faults, 'replab');
+    return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
   }
 
   /** In one promotion of ten, the supervisor dies after at most 11 steps. */
