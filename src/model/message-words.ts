@@ -41,4 +41,5 @@ export const rejections: Readonly<Record<string, string>> = {
   'stale-epoch': 'tells $ that a newer epoch has begun',
   fork: 'tells $ where their logs have forked',
   'needs-snapshot': 'tells $ to copy a snapshot first',
+  'log-gone': 'tells $ that its part of the log is gone',
 };

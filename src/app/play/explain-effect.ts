@@ -118,7 +118,6 @@ function describeStepDown(view: StepView): string | null {
 
   if (command.kind === 'promote' && command.node === old)
     return 'it steps down again, because it reaches no majority';
-  // The operator reaches each node, also across a cut.
   if (command.kind === 'promote' && !command.force)
     return `the operator tells the old leader ${old} to step down`;
   if (old === findSubject(view)) return `it steps down for the new leader ${leaders[0]}`;

@@ -29,7 +29,12 @@ export function inspectSourceLog(node: ServerNode, source: NodeId): Promise<Sour
   });
 }
 
-export function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConnection, reason: CopyReason): Promise<void> {
+export function copyMariaData(
+  node: ServerNode,
+  source: NodeId,
+  admin: MysqlConnection,
+  reason: CopyReason,
+): Promise<void> {
   const { programs, version } = node.installation;
   return copyData(node, source, admin, reason, {
     dumper: [programs['mariadb-dump']!],

@@ -262,5 +262,10 @@ export async function copyData(
 
   const { size } = await stat(files.dump);
   await Promise.all([rm(files.dump), rm(files.accounts)]);
-  node.note('snapshot-installed', { from: source, bytes: size, ms: Math.round(performance.now() - began), why: copyReasons[reason] });
+  node.note('snapshot-installed', {
+    from: source,
+    bytes: size,
+    ms: Math.round(performance.now() - began),
+    why: copyReasons[reason],
+  });
 }

@@ -33,7 +33,12 @@ export function inspectSourceLog(node: ServerNode, source: NodeId): Promise<Sour
   });
 }
 
-export function copyMysqlData(node: ServerNode, source: NodeId, admin: MysqlConnection, reason: CopyReason): Promise<void> {
+export function copyMysqlData(
+  node: ServerNode,
+  source: NodeId,
+  admin: MysqlConnection,
+  reason: CopyReason,
+): Promise<void> {
   const { programs, version } = node.installation;
   const readPosition = async (): Promise<string> =>
     formatGtidSet((await inspectSourceLog(node, source)).executed);

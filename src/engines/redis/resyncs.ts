@@ -45,7 +45,12 @@ export class ResyncWatcher {
     if (line.includes('Successful partial resynchronization'))
       this.#node.note('subscribed', { from, resync: 'partial' });
     if (!line.includes('sync: Finished with success')) return;
-    this.#node.note('snapshot-installed', { from, bytes: this.#bytes, ms: atMs - this.#copyFromMs, why: this.#why });
+    this.#node.note('snapshot-installed', {
+      from,
+      bytes: this.#bytes,
+      ms: atMs - this.#copyFromMs,
+      why: this.#why,
+    });
     this.#node.note('subscribed', { from, resync: 'full' });
   }
 

@@ -90,6 +90,8 @@ export const leaderErrors = {
     | 'voters'
     | 'needed'
     | 'countsVotes'
+    | 'isCutOff'
+    | 'isElected'
   >(
     refused,
     (f) => `Node ${f.node} cannot lead before it has caught up.`,
@@ -143,7 +145,9 @@ export const leaderErrors = {
     (f) => because(f, 'None of the nodes that answer is a follower that may lead.'),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-reached': defineError<CauseFact | 'position' | 'missing' | 'leader' | 'leaderPosition' | 'isCutOff' | 'isElected'>(
+  'not-reached': defineError<
+    CauseFact | 'position' | 'missing' | 'leader' | 'leaderPosition' | 'isCutOff' | 'isElected'
+  >(
     refused,
     (f) => {
       if (f.isCutOff) return `${f.leader} cannot hand over to ${f.node} without the link between them.`;
@@ -157,8 +161,10 @@ export const leaderErrors = {
     (f) => {
       const force = `\`replab promote${c(f)} ${f.node}${inShard(f)} --force\``;
       const heal = endCause(f, `End all faults: \`replab heal${c(f)}\`.`);
-      if (f.isElected) return `${heal} Or let a majority elect a leader of its choice: \`replab failover${c(f)}\`.`;
-      if (f.isCutOff) return `${heal} Or make two leaders, and lose the writes that only ${f.leader} has: ${force}.`;
+      if (f.isElected)
+        return `${heal} Or let a majority elect a leader of its choice: \`replab failover${c(f)}\`.`;
+      if (f.isCutOff)
+        return `${heal} Or make two leaders, and lose the writes that only ${f.leader} has: ${force}.`;
       return `${heal} Or ${f.missing === 0 ? 'do not wait for the leader' : 'lose those entries'}: ${force}.`;
     },
   ),

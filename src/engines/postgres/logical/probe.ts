@@ -5,12 +5,15 @@
  * worker retries, because `disable_on_error` is off: that would disable a subscription after a network timeout too.
  */
 import type { NodeId } from '../../../replication/node-id.ts';
+import type { InactiveSlot } from '../../../replication/status/inactive-slots.ts';
 import type { PgLine } from '../connection.ts';
+import { inactiveSlotsColumn, parseInactiveSlots } from '../inactive-slots.ts';
 import { unflushedColumn } from '../session-settings.ts';
 import { endsInsideRecord, flushWal, parseLsn } from '../wal-point.ts';
 import { ApplyErrors, type ApplyError } from './apply-errors.ts';
 
 export const subscriptionPrefix = 'from_';
+export const slotPrefix = 'to_';
 
 export interface SubscriptionState {
   readonly node: NodeId;
@@ -30,6 +33,9 @@ export interface LogicalState {
   /** `synchronous_commit` is off somewhere, so a kill may lose commits. */
   readonly losesAtKill: boolean;
   readonly subscriptions: readonly SubscriptionState[];
+  readonly inactiveSlots: readonly InactiveSlot[];
+  /** The subscribers whose slots on this server are invalidated. */
+  readonly lostReaders: readonly NodeId[];
   /** Null before PostgreSQL 18. `update_origin_differs` counts each update of a row that another node wrote last. */
   readonly conflicts: Readonly<Record<string, number>> | null;
   /** See `selectDataVersion`. Absent if the user has turned `track_commit_timestamp` off. */
@@ -41,6 +47,8 @@ interface StateRow extends Record<
   string
 > {
   readonly version: string | null;
+  readonly slots: string | null;
+  readonly lost: string | null;
 }
 
 /** `reached` is the publisher's LSN up to which the worker has applied, and `shown` the one up to which reads see that. */
@@ -59,6 +67,9 @@ const selectDataVersion = `case when current_setting('track_commit_timestamp')::
 const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn, pg_current_wal_insert_lsn() as newest,
   (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
   ${unflushedColumn},
+  ${inactiveSlotsColumn},
+  (select string_agg(substring(slot_name from 'n\\d+$'), ',') from pg_replication_slots
+    where slot_name ~ '^${slotPrefix}n\\d+$' and wal_status = 'lost') as lost,
   (select coalesce(json_agg(one order by name), '[]') from (
     select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
       exists (select from pg_stat_subscription where subid = s.oid and received_lsn is not null) as "isHeard",
@@ -97,6 +108,8 @@ export class LogicalProbe {
       pending: Number(row!.pending),
       losesAtKill: row!.unflushed === 't',
       subscriptions: rows.map((subscription) => this.#describe(subscription, errors?.get(subscription.oid))),
+      inactiveSlots: parseInactiveSlots(row!.slots),
+      lostReaders: row!.lost?.split(',') ?? [],
       conflicts: countConflicts(rows),
       ...(row!.version !== null && { dataVersion: row!.version }),
     };

@@ -30,7 +30,8 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
   ...server.common,
   skip: () => server.skip(null),
   async status() {
-    const { written, pending, losesAtKill, keys, subscriptions } = await server.read();
+    const { written, pending, losesAtKill, keys, subscriptions, inactiveSlots, lostReaders } =
+      await server.read();
     const asPublisher = { node: null, applied: written, isHeard: false, halt: null };
     const { node: source, applied, isHeard, halt } = subscriptions[0] ?? asPublisher;
     return {
@@ -53,6 +54,8 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
       copy: null,
       degraded: false,
       losesAtKill,
+      inactiveSlots,
+      lostReaders,
       digest: null,
     };
   },

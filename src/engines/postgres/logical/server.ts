@@ -19,7 +19,7 @@ import { digestPgTables } from '../contents.ts';
 import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
 import { cleanUpPostgres } from '../clean-up.ts';
 import { formatLsn } from '../wal-point.ts';
-import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts';
+import { LogicalProbe, slotPrefix, subscriptionPrefix, type LogicalState } from './probe.ts';
 import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
 import { preparePgCopy } from '../baseline.ts';
 
@@ -35,8 +35,6 @@ export interface LogicalPlan {
 }
 
 type Planner = (node: ServerNode) => LogicalPlan;
-
-const slotPrefix = 'to_';
 
 export function defineLogicalRecipe<C extends ServerControl>(
   plan: Planner,

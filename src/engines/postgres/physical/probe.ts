@@ -8,6 +8,7 @@ import type { ServerStatus, WriteRefusal } from '../../../replication/single-lea
 import type { LogPoint } from '../../../replication/log/log-point.ts';
 import type { ServerView } from '../../../cluster/servers/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
+import { inactiveSlotsColumn, parseInactiveSlots } from '../inactive-slots.ts';
 import { unflushedColumn, withoutRoleLimits } from '../session-settings.ts';
 import { readSyncRule, syncColumn } from '../sync-standbys.ts';
 import {
@@ -38,6 +39,7 @@ interface ProbeRow extends PgPointRow {
   readonly unflushed: string;
   readonly sync: string;
   readonly readonly: string;
+  readonly slots: string | null;
   /** The transaction snapshot, which changes with each commit. */
   readonly snapshot: string;
 }
@@ -95,6 +97,7 @@ export class PhysicalProbe {
       refusal: row.readonly === 't' ? readOnlyRefusal : undefined,
       losesAtKill: leads && row.unflushed === 't',
       ...(leads && this.#mayHaveUnflushedCommit(row, offset) && { isAheadOfLog: true }),
+      inactiveSlots: parseInactiveSlots(row.slots),
       stopped: null,
       digest: null,
       isPaused: row.paused === 't',
@@ -123,6 +126,7 @@ export class PhysicalProbe {
       ${syncColumn},
       (select reset_val = 'on' and source = 'configuration file' from pg_settings
         where name = 'default_transaction_read_only') as readonly,
+      ${inactiveSlotsColumn},
       txid_current_snapshot() as snapshot,
       (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
       ${selectPgPoint(facts).replace('select', '')}`);

@@ -50,7 +50,9 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
     loss: ({ key, at }) => `discards ${key ?? at}`,
   },
   'kept-out': (who, { entries }) =>
-    entries === 0 ? `${who} stayed out: ${copyReasons.logGone}` : `${who} stayed out with ${sayCount(entries, 'entry')} that the leader lacks`,
+    entries === 0
+      ? `${who} stayed out: ${copyReasons.logGone}`
+      : `${who} stayed out with ${sayCount(entries, 'entry')} that the leader lacks`,
   'deleted-absent': (who, { key }) =>
     `${who} was asked to delete ${key ?? 'more keys'}, which it did not have`,
   trimmed: (who, { to }) => `${who} trimmed its log up to ${sayEntry(to)}`,

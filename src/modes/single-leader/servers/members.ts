@@ -1,3 +1,4 @@
+import type { NodeId } from '../../../replication/node-id.ts';
 import { checkOptions } from '../../../replication/options/check-options.ts';
 import { findTooFewLeft } from '../../../replication/single-leader/operator/removal.ts';
 import { readSettings } from '../../../replication/single-leader/settings.ts';

@@ -10,7 +10,7 @@ import { majorityOf } from '../../quorum.ts';
 import { copiesRequired } from '../ack-rule.ts';
 import { countsDisk, fullMembersOf } from '../membership.ts';
 import { successorOf, type AnsweredNode } from './promotion.ts';
-import { formatSync, readSettings, type Settings } from '../settings.ts';
+import { formatSync, readSettings, type SingleLeaderSettings } from '../settings.ts';
 
 /** The replicas of a shard that answer, and the newest leader among them. */
 export interface LedShard {
@@ -29,7 +29,7 @@ interface RemainingCluster {
   readonly remaining: readonly NodeId[];
   /** The leader, and the nodes that it can count on now. */
   readonly working: readonly NodeId[];
-  readonly sync: Settings['sync'];
+  readonly sync: SingleLeaderSettings['sync'];
   readonly needsMajority: boolean;
 }
 

@@ -48,8 +48,15 @@ import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 import { electionFinding, noLeaderFinding, shortfallFinding } from '../observer/leadership-findings.ts';
+import { listSlotFindings } from '../../status/inactive-slots.ts';
 import { formatDistance } from '../../status/distance.ts';
-import { degradedSync, describeDivergence, describeKeptOut, forkedLog, goneLog } from '../observer/wording.ts';
+import {
+  degradedSync,
+  describeDivergence,
+  describeKeptOut,
+  forkedLog,
+  goneLog,
+} from '../observer/wording.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -115,6 +122,7 @@ export function reportServers(
         ? [finding('bad', null, describeDivergence(compared), encodeAdvice('diff'))]
         : []),
       ...answered.flatMap((server) => findTrouble(server, views.get(server.id)!, seen) ?? []),
+      ...listSlotFindings(answered),
       ...(leaders.length === 0 || outdated.length > 0 ? [] : [finding('good', null, leads)]),
     ],
     missing: findMissing(seen, views),
@@ -428,7 +436,11 @@ function findTrouble(
     view.errant === undefined
       ? note
       : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
-  if (view.keptOut) return caution(withGtids(describeKeptOut(id, view.lag.forked === true)), encodeAdvice('set', ['rejoin=discard']));
+  if (view.keptOut)
+    return caution(
+      withGtids(describeKeptOut(id, view.lag.forked === true)),
+      encodeAdvice('set', ['rejoin=discard']),
+    );
   if (view.copy !== null) return caution(describeJoin(view, null)!);
   const hasErrantOwnWrite = view.errant !== undefined && (status.gtids?.followerWrites ?? 0) > 0;
   if (status.errant !== undefined || hasErrantOwnWrite)

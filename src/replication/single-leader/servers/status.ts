@@ -1,6 +1,7 @@
 import type { LogPoint } from '../../log/log-point.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
+import type { SlotStatus } from '../../status/inactive-slots.ts';
 
 /** The followers for which a commit waits, by the settings of the server itself. */
 export interface SyncRuleView {
@@ -19,7 +20,7 @@ export interface WriteRefusal {
 }
 
 /** The status of one database server, from a direct probe. */
-export interface ServerStatus extends ReplicaStatus {
+export interface ServerStatus extends ReplicaStatus, SlotStatus {
   /** The server takes writes as a leader. */
   readonly leads: boolean;
   /** The branch (one leadership, such as a timeline) on which its log ends; null while it has no data. */

@@ -70,7 +70,8 @@ function explainOneCopy(moved: string | null, failovers: FailoverCourse): string
 }
 
 function explainDivergence(failovers: FailoverCourse, mayHaveForked: boolean): string | null {
-  if (mayHaveForked && !failovers.wasAlways('fencing', 'on')) return 'with --fencing off, a replaced leader goes on leading';
+  if (mayHaveForked && !failovers.wasAlways('fencing', 'on'))
+    return 'with --fencing off, a replaced leader goes on leading';
   return failovers.wasAlways('rejoin', 'discard', 'keep')
     ? null
     : 'with --rejoin refuse, a node that cannot continue its log stays out';
