@@ -29,9 +29,14 @@ export function describeDivergence(compared: ComparedData['compared']): HealthNo
 
 export const goneLog = 'needs a part of the log that the leader has removed';
 
-/** `rejoin=refuse` keeps a node out if its log has forked from the leader's, or ends before the leader's log begins. */
-export function describeKeptOut(node: string, isForked: boolean): HealthNote {
-  const state = isForked ? 'stays out with writes that the leader lacks' : `${goneLog}, and stays out`;
+/**
+ * `rejoin=refuse` keeps a node out if its log has forked from the leader's, or ends before the leader's log begins.
+ * `isForked` is null while no leader answers.
+ */
+export function describeKeptOut(node: string, isForked: boolean | null): HealthNote {
+  let state = 'stays out';
+  if (isForked === true) state = 'stays out with writes that the leader lacks';
+  if (isForked === false) state = `${goneLog}, and stays out`;
   return { text: `${state} (rejoin is refuse)`, brief: `${node} stays out` };
 }
 

@@ -437,10 +437,7 @@ function findTrouble(
       ? note
       : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
   if (view.keptOut)
-    return caution(
-      withGtids(describeKeptOut(id, view.lag.forked === true)),
-      encodeAdvice('set', ['rejoin=discard']),
-    );
+    return caution(withGtids(describeKeptOut(id, view.lag.forked)), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
   const hasErrantOwnWrite = view.errant !== undefined && (status.gtids?.followerWrites ?? 0) > 0;
   if (status.errant !== undefined || hasErrantOwnWrite)
