@@ -94,6 +94,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
+    { before: ['cut n2:n1'], line: 'switchover n2' },
     { before: ['disk n1 full'], line: 'promote n2' },
   ],
   'leader-lost': { forPeople: 'whether the old leader comes back' },

@@ -78,6 +78,10 @@ async function expectOldLeaderToLeadAgain(own: Shell, staysOut: boolean): Promis
   await ok('set', 'sync=none', ...(staysOut ? ['rejoin=refuse'] : []));
   await ok('isolate', leader.id);
   await ok('put', 'fork', 'old');
+  expect(await own.say(['switchover'])).toMatchObject({
+    exit: 8,
+    stderr: expect.stringContaining('--force'),
+  });
   const between = await promote(follower.id);
   if (staysOut) {
     await ok('heal');

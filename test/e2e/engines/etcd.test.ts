@@ -153,6 +153,10 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', () => {
     // Two of three members are a majority only if etcd has removed n2.
     await ok('kill', 'n3');
     await ok('wait', 'leader');
+    expect(await say(['node', 'rm', 'n4'])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining('A majority would need 2 of n1, n3'),
+    });
     expect(await ok('get', 'x', '--read', 'n4')).toBe('1\n');
 
     await ok('kill', 'all', '--wipe');

@@ -109,14 +109,17 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', () => {
     expect(await replab.ok('events')).not.toContain('diverged');
   });
 
-  test('a standby gets a new copy when its WAL is gone, or when a kill has interrupted a rewind', async () => {
-    const replab = await postgres('--nodes', '2', '--log-keep', '1MB');
+  test('a standby gets a new copy when its WAL is gone, or when a kill has interrupted a rewind; an inactive slot is named', async () => {
+    const replab = await postgres('--nodes', '2', '--log-keep', '1MB', '--rejoin', 'refuse');
     const { ok } = replab;
     await ok('kill', 'n2');
     const app = await connectAsApp(replab, 'n1');
     for (const key of ['a', 'b', 'c'])
       await app.query(`insert into replab_kv values ('${key}', ''); select pg_switch_wal(); checkpoint`);
     await ok('start', 'n2');
+    const isStuck = async () => /^.*n2 needs a part of the log .* stays out/.test(await ok('status'));
+    await until('n2 stays out', isStuck);
+    await ok('set', 'rejoin=discard');
     await converge(replab);
     await ok('kill', 'n2');
     const [disk] = readdirSync(locateOnlyCluster(replab, 'nodes/n2'));
@@ -131,7 +134,22 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', () => {
     await ok('start', 'n2');
     await converge(replab);
     expect(await keysAt(replab, 'n2')).toEqual(['a', 'b', 'c']);
-    expect((await ok('events')).match(/snapshot-installed/g)).toHaveLength(2);
+    expect((await ok('events')).match(/snapshot-installed.*/g)).toEqual([
+      expect.stringContaining('its part of the log is gone'),
+      expect.stringContaining('it has no data'),
+    ]);
+
+    await ok('sql', "select pg_create_physical_replication_slot('forgotten', true)");
+    await ok('sql', "select pg_logical_emit_message(true, 'test', repeat('x', 17000000))");
+    const isNamed = async () =>
+      /^.*n1 keeps [\d.]+ MB of WAL for the inactive slot forgotten/.test(await ok('status'));
+    await until('status names the slot', isNamed);
+    await ok('sql', "alter system set max_slot_wal_keep_size = '2MB'");
+    await ok('sql', 'select pg_reload_conf()');
+    await until('the slot is invalidated', async () => {
+      await ok('sql', 'checkpoint');
+      return !(await isNamed());
+    });
   });
 
   test('diff covers other databases and names hidden rows, and a standby that pauses its replay says why', async () => {

@@ -102,7 +102,7 @@ describe('leadership and settings', () => {
     const { client } = live.cluster;
     const promoteB = (onItem = (): void => {}) =>
       client.request('promote', { node: b, force: false }, { onItem });
-    await client.request('fault', { fault: { kind: 'isolate', node: b } });
+    await client.request('fault', { fault: { kind: 'disk', node: b, trouble: 'full' } });
     expect(await ask(live.cluster, led, 'SET not-there-yet 1')).toBe('+OK');
     await expect(promoteB()).rejects.toMatchObject({
       code: 'not-reached',

@@ -22,7 +22,13 @@ describe('a node has one finding, and its troubles in single words', () => {
     ['n2 has 1 open transaction -> sql COMMIT', [n1, n2({ openTransactions: 1 })]],
     [
       'n2 stays out with writes that the leader lacks (rejoin is refuse) -> set rejoin=keep',
-      [n1, n2({ keptOut: true })],
+      [leaderOf('n3', takenOver('n3', 5)), n2({ keptOut: true })],
+      'kept-out',
+      'forked',
+    ],
+    [
+      'n2 needs a part of the log that the leader has removed, and stays out (rejoin is refuse) -> set rejoin=keep',
+      [n1, n2({ keptOut: true }, 2)],
       'kept-out',
     ],
     ['n2 waits for the leader, to compare logs', [n1, n2({ rewinding: true })], 'rewinding'],

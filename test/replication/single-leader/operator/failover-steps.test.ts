@@ -38,9 +38,9 @@ describe('a switchover', () => {
       { commands: handoverToN3 },
     ],
     [
-      'tries a follower if the leader reaches none',
+      'is refused if the leader reaches no follower',
       { nodes, reaches: isolate('n1') },
-      { commands: handover },
+      { type: 'not-reached', isCutOff: true, commands: [] },
     ],
     [
       'ends if the leader dies',

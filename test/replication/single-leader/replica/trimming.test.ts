@@ -58,6 +58,21 @@ test('a member that answers holds entries back, and a suspected one needs a snap
   ]);
 });
 
+test('under rejoin=refuse, a follower whose part of the log is gone gets no snapshot until the setting changes', () => {
+  const cluster = new Replicas({ ...options, rejoin: 'refuse' });
+  cluster.stop('n3');
+  write(cluster, 4);
+  cluster.run(500);
+  cluster.start('n3');
+  cluster.run(2000);
+  expect(cluster.events('kept-out', 'snapshot-taken')).toEqual([
+    expect.stringMatching(/n3 kept-out .* entries=0/),
+  ]);
+  cluster.set({ rejoin: 'discard' });
+  cluster.run(2000);
+  expect([cluster.status('n3').keptOut, cluster.end('n3')]).toEqual([false, cluster.end('n1')]);
+});
+
 test('a follower whose log ends at the base of the leader needs no snapshot', () => {
   const cluster = new Replicas(options);
   cluster.stop('n3');

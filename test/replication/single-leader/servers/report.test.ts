@@ -112,6 +112,9 @@ test('equal positions with other digests are reported as diverged', () => {
 describe('a server has one finding, and its troubles in single words', () => {
   const halted = { ...follower, stopped: 'halted' };
   const staysOut = 'n2 stays out with writes that the leader lacks (rejoin is refuse)';
+  const stuck = { ...deaf, source: null, logGoneAt: 'n1' };
+  const gone = 'n2 needs a part of the log that the leader has removed';
+  const inactiveSlots = ['cdc', 'old'].map((name) => ({ name, bytes: 3e7 }));
 
   test.for<readonly [finding: string | null, round: Round, setup?: Setup, ...troubles: string[]]>([
     ['n2 halted -> kill n2 --wipe', [leader, halted]],
@@ -119,6 +122,22 @@ describe('a server has one finding, and its troubles in single words', () => {
     ['n2 halted', [leader, { ...halted, needsSkip: false }]],
     [`${staysOut} -> set rejoin=discard`, [successor, follower], refusing, 'kept-out', 'forked'],
     [null, [leader, follower], refusing],
+    [gone, [leader, stuck]],
+    [
+      `${gone}, and stays out (rejoin is refuse) -> set rejoin=discard`,
+      [leader, stuck],
+      refusing,
+      'kept-out',
+    ],
+    ['n2 does not hear n1', [leader, { ...stuck, logGoneAt: 'n3' }], refusing],
+    [
+      'n2 keeps 30.0 MB of WAL for the inactive slot cdc and 1 other',
+      [leader, { ...follower, inactiveSlots }],
+    ],
+    [
+      'n2 needs a part of the log that n1 has removed: its slot is invalidated',
+      [{ ...leader, lostReaders: ['n2'] }, follower],
+    ],
     ['n2 has entries that the leader lacks', [successor, follower], {}, 'forked'],
     [`n2 has entries that the leader lacks: ${other}:1`, [withGtids, errant], {}, 'forked'],
     ['n2 copies a snapshot from n1 (25% of about 2.0 KB)', [leader, copying], {}, 'copying'],
