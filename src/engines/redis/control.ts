@@ -95,6 +95,8 @@ export class RedisControl implements LeaderControl {
 
     const totalBytes = Number(info.get('master_sync_total_bytes'));
     const hearsSource = !leads && this.#hears(info);
+    // A follower that replab has detached has the port 0.
+    const isForeign = !leads && source === null && !this.#view.isAttached && info.get('master_port') !== '0';
     return {
       leads,
       branch: point?.branch ?? null,
@@ -103,6 +105,7 @@ export class RedisControl implements LeaderControl {
       received: point?.offset ?? 0,
       applied: point?.offset ?? 0,
       source,
+      ...(isForeign && { foreignSource: `${info.get('master_host')}:${info.get('master_port')}` }),
       hearsSource,
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,

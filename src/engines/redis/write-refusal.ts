@@ -20,8 +20,8 @@ export async function findRedisRefusal(
 
   const usedBytes = readNumber('used_memory') - readNumber('mem_not_counted_for_evict');
   const isFull = readNumber('maxmemory') > 0 && usedBytes > readNumber('maxmemory');
-  if (isFull && info.get('maxmemory_policy') === 'noeviction')
-    return { why: 'out of memory', clause: 'has reached maxmemory, and evicts no keys' };
+  if (isFull && !canEvict(info))
+    return { why: 'out of memory', clause: 'has reached maxmemory, and can evict no key' };
 
   const cannotSave =
     info.get('rdb_last_bgsave_status') === 'err' &&
@@ -29,4 +29,11 @@ export async function findRedisRefusal(
     (await readSetting('save')) !== '';
   const hasDiskError = cannotSave || info.get('aof_last_write_status') === 'err';
   return hasDiskError ? { why: 'disk error', clause: 'cannot save its data to disk' } : undefined;
+}
+
+/** A `volatile-` policy evicts only keys that expire, which the line of each database counts: `db0:keys=5,expires=2`. */
+function canEvict(info: RedisInfo): boolean {
+  const policy = info.get('maxmemory_policy') ?? 'noeviction';
+  if (!policy.startsWith('volatile-')) return policy !== 'noeviction';
+  return info.values().some((value) => /,expires=[1-9]/.test(value));
 }

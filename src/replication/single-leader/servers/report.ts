@@ -445,6 +445,8 @@ function findTrouble(
   if (view.lag.forked === true) return caution(withGtids(forkedLog));
   if (isLogGone(status, leading)) return caution(goneLog);
   if (status.degraded) return caution(degradedSync);
+  if (status.foreignSource !== undefined)
+    return caution(`is a follower of ${status.foreignSource}, which is outside the cluster`);
 
   // The rest concerns a follower's link to its leader.
   if (leading.length === 0 || status.leads) return null;

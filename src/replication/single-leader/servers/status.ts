@@ -49,6 +49,8 @@ export interface ServerStatus extends ReplicaStatus, SlotStatus {
   readonly applied: number;
   /** The node from which it is set up to copy. Null for a leader, and for a follower without a known source. */
   readonly source: NodeId | null;
+  /** Only in replab's own clusters: the address from which it is set up to copy, if that is no node's. */
+  readonly foreignSource?: string;
   /** Its connection to `source` works. The engine must notice a silence within about `election-timeout`. */
   readonly hearsSource: boolean;
   /** The node that has removed log which this follower needs from it. Only a full copy helps, and `source` is null. */
