@@ -43,6 +43,8 @@ export const pgLeaderMode: ServerMode = {
     findOptionsMistake: findLogicalMistake,
     operations: sqlEngineOperations,
     unit: 'byte',
+    // Any session can set `synchronous_commit = local`.
+    hasOptInSync: true,
     formatPosition: formatLsn,
   }),
   lagging: (options) =>

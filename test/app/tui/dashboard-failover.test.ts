@@ -111,6 +111,12 @@ describe('the failover line', () => {
   });
 });
 
+test('PostgreSQL promises nothing under sync, because a session can turn it off', () => {
+  const snapshot = sample({ nodes: [node('n1'), node('n2'), node('n3')] });
+  const synchronous = { ...snapshot, engine: 'postgres', options: { ...snapshot.options, sync: 'all' } };
+  expect(open(synchronous).lineOf('failover')).toBe('failover to n2 would lose only writes in flight');
+});
+
 test('PostgreSQL gives its positions as LSNs', () => {
   const snapshot = { ...behind(3, 20_126_400, 0, 5000), engine: 'postgres' };
   expect(open(snapshot).lineOf('n1')).toContain('log ends at 0/1331AC0');

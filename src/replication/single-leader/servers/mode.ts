@@ -18,7 +18,7 @@ export interface LeaderEngineFacts extends Partial<
   readonly formatPosition?: (offset: number) => string;
   /** True if the engine's elections keep every acknowledged write, as those of Raft do. */
   readonly electsSafely?: true;
-  /** True if `sync` holds only for the clients that ask for it, as with `WAIT` of Redis. */
+  /** True if `sync` holds only for the clients that ask for it (`WAIT` of Redis), or that do not turn it off (PostgreSQL). */
   readonly hasOptInSync?: true;
 }
 
