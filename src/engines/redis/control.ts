@@ -110,6 +110,7 @@ export class RedisControl implements LeaderControl {
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,
       refusal: leads ? await findRedisRefusal(info, (name) => this.#readSetting(name)) : undefined,
+      ...(info.get('slave_read_only') === '0' && { isWritableFollower: true }),
       dataVersion: changeFields.map((name) => info.get(name)).join(),
       digest: null,
       keys: countKeys(info),

@@ -104,6 +104,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', () => {
     for (const key of ['counted', 'long', 'stream', 'list'])
       expect(different.stdout).toMatch(new RegExp(`n2 +${key} +diverged`));
     await until('the digests differ', async () => (await say(['status'])).stdout.includes('diverged'));
+    expect(await ok('status')).toContain('n2 may have taken writes as a follower');
   });
 
   test('WAIT gives up, min-replicas refuses, and a failover loses a write that was not waited for', async () => {

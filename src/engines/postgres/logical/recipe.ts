@@ -56,6 +56,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
       losesAtKill,
       inactiveSlots,
       lostReaders,
+      allowsAsyncCommit: true,
       digest: null,
     };
   },

@@ -96,6 +96,7 @@ export class PhysicalProbe {
       syncRule: readSyncRule(row.sync),
       refusal: row.readonly === 't' ? readOnlyRefusal : undefined,
       losesAtKill: leads && row.unflushed === 't',
+      allowsAsyncCommit: true,
       ...(leads && this.#mayHaveUnflushedCommit(row, offset) && { isAheadOfLog: true }),
       inactiveSlots: parseInactiveSlots(row.slots),
       stopped: null,

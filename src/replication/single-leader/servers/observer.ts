@@ -28,6 +28,7 @@ import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
 import type { ServerStatus } from './status.ts';
+import { UnseenWrites, type DumpedUnseenWrites } from './unseen-writes.ts';
 import type { LogPoint } from '../../log/log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 
@@ -38,6 +39,7 @@ interface Remembered {
   readonly failovers: FailoversView;
   readonly killDoubts?: DumpedKillDoubts;
   readonly discarders?: readonly NodeId[];
+  readonly unseenWrites?: DumpedUnseenWrites;
 }
 
 /** Whether the last leader may have lost commits when its cluster ended. `dumped` is the memory of any observer. */
@@ -63,6 +65,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   #samples: readonly LogSample[] = [];
   #lastLeader: NodeId | null = null;
   #killDoubts = new KillDoubts();
+  #unseenWrites = new UnseenWrites();
   #isMoving = false;
   /** The last answer of each disk. */
   readonly #lastAnswers = new Map<DiskId, ServerStatus>();
@@ -85,9 +88,11 @@ export class ServerObserver implements Observer<ServerStatus> {
       failovers: this.#failovers.view,
       killDoubts: this.#killDoubts.dump(),
       discarders: [...this.#discarders],
+      unseenWrites: this.#unseenWrites.dump(),
     }),
     load: (dumped: unknown): void => {
-      const { lineage, uncertain, failovers, killDoubts, discarders } = dumped as Remembered;
+      const { lineage, uncertain, failovers, killDoubts, discarders, unseenWrites } = dumped as Remembered;
+      this.#unseenWrites = new UnseenWrites(unseenWrites);
       this.#discarders = new Set(discarders);
       this.#killDoubts = new KillDoubts(killDoubts);
       this.#lineage = lineage;
@@ -107,6 +112,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       answers.find((answer) => answer.id === id)?.disk ?? noDisk;
     for (const { disk, replicas } of answers) this.#lastAnswers.set(disk, replicas[0]!);
     this.#comparisons.note(answers);
+    for (const { id, status } of answered) this.#unseenWrites.noteAnswer(id, status);
 
     // A write that a client made on a follower (an errant transaction) is gone once that node has another disk.
     for (const [disk, { errant }] of this.#lastAnswers) {
@@ -154,6 +160,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
     this.#killDoubts.noteEvent(event);
+    this.#unseenWrites.noteEvent(event);
     if (event.name === 'rewound' && event.fields.asFollower === true) this.#discarders.add(event.node!);
     if (event.name === 'disk-restored' && this.#engine.electsSafely) this.#restored.add(event.node!);
     // A handover loses nothing, unless a setting lets followers leave writes out.
@@ -175,6 +182,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     this.#samples = [];
     this.#lastLeader = null;
     this.#killDoubts = new KillDoubts();
+    this.#unseenWrites = new UnseenWrites();
     this.#failovers.forget();
     this.#comparisons.forget();
     this.#lastAnswers.clear();
@@ -221,6 +229,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       },
       notes: [
         ...[...this.#discarders].map(describeDiscardedWrite),
+        ...this.#unseenWrites.listNotes(),
         ...this.#uncertain.slice(-1).map((epoch) => this.#describeUncertain(epoch)),
       ],
       options,
@@ -272,7 +281,11 @@ export class ServerObserver implements Observer<ServerStatus> {
   #viewLost(leading: readonly AnsweredServer[]): LostView {
     const unseen = leading.length > 0 || this.#lastLeader === null ? [] : [this.#lastLeader];
     const isRewritten = this.#lineage.some((view) => view.isRewritten === true);
-    const complete = this.#uncertain.length === 0 && leading.length > 0 && !isRewritten;
+    const complete =
+      this.#uncertain.length === 0 &&
+      leading.length > 0 &&
+      !isRewritten &&
+      !this.#unseenWrites.hasCrashedLeader;
     const total = complete ? 0 : null;
     const lists = { former: [], atRisk: [], unreadable: [], timedOut: [], upTo: [], atMost: [] };
     return { acknowledged: total, perhaps: total, complete, unseen, ...lists };

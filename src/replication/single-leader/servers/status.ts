@@ -65,6 +65,10 @@ export interface ServerStatus extends ReplicaStatus, SlotStatus {
   readonly refusal?: WriteRefusal | undefined;
   /** Under its settings, a kill can take its last commits, and its offset after a start does not show that. */
   readonly losesAtKill?: boolean;
+  /** A session can choose such settings for itself, unseen by a probe. */
+  readonly allowsAsyncCommit?: true;
+  /** It follows, and yet accepts writes of clients, which do not show in its offsets. */
+  readonly isWritableFollower?: true;
   /** A server that leads again goes on with its old branch, and a new leader may not begin one. So offsets repeat. */
   readonly reusesBranches?: true;
   /** Why its log can contain an offset and lack the write, as a clause. A takeover by it sets `isRewritten`. */
