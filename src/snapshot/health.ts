@@ -60,7 +60,16 @@ export function judgeHealth(report: ClusterReport, around: Surroundings): Health
   if (around.phase !== 'ready')
     return { level: 'caution', summary: around.phase, facts, notes, noteDetails, shards };
   const { level, summary } = shards.length === 1 ? only! : judgeTogether(report.summary, shards, cut);
-  return { level, summary, facts, notes, noteDetails, shards };
+  // Replication can work well again after it has lost writes, or may have. That is still not good.
+  const hasLoss = noteDetails.some(({ topic }) => topic === 'lost-writes' || topic === 'writes-at-risk');
+  return {
+    level: worstOf([level, hasLoss ? 'caution' : 'good']),
+    summary,
+    facts,
+    notes,
+    noteDetails,
+    shards,
+  };
 }
 
 /**

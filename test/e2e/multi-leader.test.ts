@@ -206,7 +206,7 @@ test('a loser with the value of the winner is not lost, however long the values 
   await type('put same later', 'wait converged');
   expect(await json('conflicts', 'same')).toMatchObject({ total: 1, lost: 0 });
   expect(await json('status')).toMatchObject({
-    health: { level: 'good', notes: ['at least 1 write is lost to a conflict (lww-hlc)'] },
+    health: { level: 'caution', notes: ['at least 1 write is lost to a conflict (lww-hlc)'] },
   });
 });
 

@@ -3,7 +3,7 @@ import type { HealthNote } from './observer.ts';
 
 /**
  * The note for `status` about writes that have lost a conflict: `at least 2 writes are lost to conflicts (RULE)`. The
- * cluster does what its conflict rule says, so the note changes neither its health nor any exit code.
+ * cluster does what its conflict rule says, so the note changes no exit code.
  */
 export function describeConflictLosses(lostAtLeast: number, rule: string): readonly HealthNote[] {
   if (lostAtLeast === 0) return [];
