@@ -63,6 +63,8 @@ interface Copy {
   missing: number | null;
   /** Another replica has got a write, and this copy has not changed since. */
   hasMissedWrite: boolean;
+  /** For each other replica, the time since which no round has shown the two with the same digest. */
+  readonly unmatchedSinceMs: Map<NodeId, number>;
 }
 
 /** A replica of a partition in one round. `reported` is null if the node is silent. */
@@ -75,6 +77,9 @@ interface ReplicaInRound {
 }
 
 const empty: Contents = { digest: 0, rows: 0, live: 0 };
+
+/** Longer than an ordinary lag, because probes of healthy replicas can miss each other for several rounds under load. */
+const maxUnmatchedMs = 3000;
 
 export class StaleReplicas {
   /** Each disk that has answered. A silent node keeps its last state, because it may have writes that all others lack. */
@@ -105,6 +110,7 @@ export class StaleReplicas {
         if (!isBusy) judgeCopy(copy, earlier, nowMs);
         if (copy.missing !== null) stale.set(node, (stale.get(node) ?? 0) + copy.missing);
       }
+      for (const node of listUnmatched(replicas, earlier, nowMs)) stale.getOrInsert(node, 0);
     }
 
     // A new disk whose data are not read yet may have nothing.
@@ -228,6 +234,31 @@ function updateCopies(
   return { written, unchanged };
 }
 
+/**
+ * The replicas of a busy partition that may differ for good. If n3 has missed an overwrite of `x`, and `y` in the same
+ * partition is written all the time, all digests change in each round, and n3 seems to keep up. But it never shows a
+ * digest of another replica, from this round or from the last one (`earlier`).
+ */
+function listUnmatched(
+  replicas: readonly ReplicaInRound[],
+  earlier: readonly Contents[],
+  nowMs: number,
+): readonly NodeId[] {
+  const unmatched: NodeId[] = [];
+  for (const [i, a] of replicas.entries()) {
+    for (const [j, b] of replicas.entries()) {
+      const digests = [a.copy.contents.digest, earlier[i]!.digest];
+      const isMatch = digests.includes(b.copy.contents.digest) || digests[0] === earlier[j]!.digest;
+      // A silent or stale replica has a finding already, which explains the difference.
+      const isExplained = [a, b].some(({ copy, reported }) => reported === null || copy.missing !== null);
+      const { unmatchedSinceMs } = a.copy;
+      if (isMatch || isExplained) unmatchedSinceMs.delete(b.node);
+      else if (nowMs - unmatchedSinceMs.getOrInsert(b.node, nowMs) >= maxUnmatchedMs) unmatched.push(a.node);
+    }
+  }
+  return unmatched;
+}
+
 /** Sets `missing`, if the copy has been stale for longer than an ordinary lag. */
 function judgeCopy(copy: Copy, others: readonly Contents[], nowMs: number): void {
   const isOverdue = copy.staleSinceMs !== null && nowMs - copy.staleSinceMs >= ordinaryLagMs;
@@ -236,7 +267,7 @@ function judgeCopy(copy: Copy, others: readonly Contents[], nowMs: number): void
 }
 
 function createCopy(contents: Contents): Copy {
-  return { contents, staleSinceMs: null, missing: null, hasMissedWrite: false };
+  return { contents, staleSinceMs: null, missing: null, hasMissedWrite: false, unmatchedSinceMs: new Map() };
 }
 
 function markCurrent(copy: Copy): void {

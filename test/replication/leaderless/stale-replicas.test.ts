@@ -85,6 +85,14 @@ test.for([
   expect(play(rounds)).toEqual({ missing, lostWith: [] });
 });
 
+test('a missed overwrite shows beside a key that is written in each round', () => {
+  const busy = (third: string): string =>
+    Array.from('BCDEFGHIJK', (digest, i) => `${digest}2 ${digest}2 ${third[i]}2`).join(' | ');
+  expect(play(`A2 A2 A2 | ${busy('MNOPQRSTUV')}`).missing).toEqual({ n1: 0, n2: 0, n3: 0 });
+  expect(play(`A2 A2 A2 | ${busy('MNOPQRSTUV')} | L2 L2 L2`).missing).toEqual({});
+  expect(play(`A2 A2 A2 | ${busy('ABCDEFGHIJ')}`).missing).toEqual({});
+});
+
 test('a disk with the only copy of a write is reported once, and one with shared writes is not', () => {
   expect(play(`A1 A1 A1 | B2 A1 A1 | ${stay('- A1 A1')} | !Z0 A1 A1 | ${stay('A1 A1 A1')}`)).toEqual({
     missing: {},
