@@ -8,6 +8,7 @@
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { Deletions, type DeletionVerdicts } from '../../replication/causality/deletions.ts';
 import { identifyRevisions, listRevisionValues } from '../../replication/causality/revisions.ts';
 import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
 import type { PartitionSummary } from '../../replication/leaderless/stale-replicas.ts';
@@ -58,6 +59,7 @@ export class ShardInventory {
   /** It does not depend on the order in which the documents came. */
   digest: Hash48 = 0;
   readonly partitions = new Map<number, Omit<PartitionSummary, 'id'>>();
+  deletions = new Deletions();
   /** The documents that have a value, and those that have several. */
   keys = 0;
   siblings = 0;
@@ -89,6 +91,7 @@ export class ShardInventory {
     this.#generation = generation;
     this.documents.clear();
     this.partitions.clear();
+    this.deletions = new Deletions();
     this.digest = 0;
     this.keys = 0;
     this.siblings = 0;
@@ -96,6 +99,7 @@ export class ShardInventory {
   }
 
   #replace({ id, leaves }: ChangedDocument): void {
+    this.deletions.noteChange(id, leaves, this.documents.get(id));
     const { hashes: oldHashes = [], values: oldValues = 0 } = this.documents.get(id) ?? {};
     const hashes = leaves.map((leaf) => hash48(identifyRevisions([leaf]), hash48(id)));
     const values = listRevisionValues(leaves).length;
@@ -183,6 +187,14 @@ export class ServerInventory {
       .map(({ name, inventory }) => hash48(name, inventory.digest))
       .reduce(addHash, this.catalog.inventory.digest);
   }
+}
+
+export function listDeletions(shards: readonly InventoriedShard[]): DeletionVerdicts {
+  return new Map(
+    shards.flatMap(({ database, inventory }) =>
+      Array.from(inventory.deletions.verdicts, ([id, verdict]) => [`${database} ${id}`, verdict] as const),
+    ),
+  );
 }
 
 export function sumShards(shards: readonly InventoriedShard[], field: 'keys' | 'siblings' | 'seq'): number {

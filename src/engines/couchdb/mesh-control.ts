@@ -12,7 +12,13 @@ import { listMeshSources } from '../../replication/multi-leader/servers/topology
 import { mayHaveAncestors, sortRevisions } from '../../replication/causality/revisions.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { readRevision, type CouchDocument } from './documents.ts';
-import { ServerInventory, sumShards, type InventoriedShard, type ReadPage } from './inventory.ts';
+import {
+  listDeletions,
+  ServerInventory,
+  sumShards,
+  type InventoriedShard,
+  type ReadPage,
+} from './inventory.ts';
 import { PullJobs } from './pull-jobs.ts';
 import { locateShard, readChanges } from './shards.ts';
 
@@ -53,7 +59,7 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     return {
       written: sumShards(shards, 'seq'),
       applied: {},
-      held: { database, unreplicated: others, keys: this.#lastHeld.keys },
+      held: { database, unreplicated: others, keys: this.#lastHeld.keys, deletions: listDeletions(shards) },
       sources: listMeshSources(id, readSetting()).map((node) => ({
         node,
         isHeard: this.#jobs?.heard.includes(node) === true,

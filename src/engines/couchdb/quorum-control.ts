@@ -31,7 +31,7 @@ import {
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { markIncarnation } from '../../cluster/servers/disks/disk-incarnation.ts';
 import { catalogDatabase } from './documents.ts';
-import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
+import { listDeletions, ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';
 
 /** A start waits this long for the catalogs of other nodes. After that, probes go on with it. */
@@ -78,6 +78,7 @@ export class CouchQuorumControl implements QuorumControl {
     return {
       keys: sumShards(inventory.shards, 'keys'),
       siblings: sumShards(inventory.shards, 'siblings'),
+      deletions: listDeletions(inventory.shards),
       stored: sumShards(inventory.shards, 'seq'),
       isAudited,
       divergence: describeDuplicateDatabase(inventory.catalog),

@@ -5,6 +5,7 @@
  * with 259 changes, and the others have 200 of them, then n1 had at least 59 that no running node has, and each running
  * node lacks at least 59.
  */
+import { someOf } from '../../lib/text.ts';
 import type { NodeId } from '../node-id.ts';
 import { formatDistance } from '../status/distance.ts';
 import type { HealthNote, ShardReport } from '../status/observer.ts';
@@ -53,4 +54,11 @@ export class SoleCopies<Holding> {
   forget(): void {
     this.#last.clear();
   }
+}
+
+/** The note for leaders that have lost a disk. It may have acknowledged writes after its last probe, which no count includes. */
+export function describeWipedLeaders(nodes: readonly NodeId[]): readonly HealthNote[] {
+  if (nodes.length === 0) return [];
+  const text = `the old disk of ${someOf(nodes)} may have had acknowledged writes that no other disk has`;
+  return [{ text, topic: 'writes-at-risk', brief: 'acknowledged writes may be gone with a disk' }];
 }

@@ -150,8 +150,8 @@ export interface ConflictReport {
   /** The conflicts that each answering node has found, or still has as siblings. Empty for `overwrite`. */
   readonly found: Readonly<Record<NodeId, number>>;
   /**
-   * The distinct writes that are known to have lost a conflict; null with `overwrite`. Even `merge` and `keep` drop a
-   * concurrent deletion.
+   * The distinct writes that are known to have lost a conflict. Even `merge` and `keep` drop a concurrent deletion.
+   * With `overwrite` it is 0 while no conflict can have happened, and then null.
    */
   readonly lostAtLeast: number | null;
 }

@@ -53,10 +53,20 @@ test.for<[ConflictReport['handling'], string | null, number, string | undefined]
   ['merge', 'merge', 3, '◆ 3 at n1 · merged'],
   ['keep', null, 3, '◆ 3 at n1 · kept as siblings'],
   ['discard', 'priority', 0, undefined],
-  ['overwrite', null, 0, 'concurrent updates can be lost uncounted'],
+  ['overwrite', null, 0, undefined],
 ])('the outcome of conflicts under %s', ([handling, policy, n1, expected]) => {
   const conflicts = { handling, policy, found: { n1, n2: 0, n3: 0 }, lostAtLeast: 0 };
   expect(draw(takeSnapshot(), { conflicts }).conflicts).toBe(expected);
+});
+
+test('the line says if an engine may have overwritten updates', () => {
+  const conflicts = {
+    handling: 'overwrite',
+    policy: null,
+    found: { n1: 0, n2: 0, n3: 0 },
+    lostAtLeast: null,
+  } as const;
+  expect(draw(takeSnapshot(), { conflicts }).conflicts).toBe('cannot tell if concurrent updates were lost');
 });
 
 test.for([

@@ -54,6 +54,19 @@ test.skipIf(isMissing)('single CouchDB nodes replicate around a ring', async () 
   await ok('heal');
   await ok('wait', 'caught-up');
   expect(await ok('get', 'x', '--at', 'n3')).toBe('resolved\n');
+  expect(await json('status')).toMatchObject({ health: { notes: [] } });
+
+  // A resolved conflict leaves a tombstone too, but only this deletion is lost.
+  await ok('put', 'y', 'old', '--at', 'n1');
+  await ok('wait', 'converged');
+  await ok('offline', 'n2');
+  await ok('del', 'y', '--at', 'n2');
+  await ok('put', 'y', 'new', '--at', 'n1');
+  await ok('online', 'n2');
+  await ok('wait', 'converged');
+  expect(await json('status')).toMatchObject({
+    health: { level: 'caution', shards: [{ conflicts: { lostAtLeast: 1 } }] },
+  });
 
   // A new, empty database gets all documents again, also one with an attachment.
   // Another database stays where it is, and the verdicts say so.
@@ -63,7 +76,7 @@ test.skipIf(isMissing)('single CouchDB nodes replicate around a ring', async () 
   await ask('DELETE', '/replab');
   expect(await ok('wait', 'converged')).toContain('in replab, the only database that replicates');
   expect(await ask('GET', '/replab/x')).toMatchObject({ value: 'resolved' });
-  expect(await ok('diff')).toMatch(/^equal .* in the database replab, 2 keys/);
+  expect(await ok('diff')).toMatch(/^equal .* in the database replab, 3 keys/);
 
   expect((await say(['node', 'add'])).exit).toBe(8);
   expect((await ok('logs', 'n2')) + (await ok('events'))).not.toContain(password);

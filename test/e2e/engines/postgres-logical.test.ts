@@ -159,8 +159,11 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
     await ok('sql', "insert into t values (1, 'a')", '--at', 'n2');
     await ok('wait', 'converged', '--timeout', longLimit);
 
+    await ok('expect', 'health.shards[0].conflicts.lostAtLeast = 0');
+
     await writeApart("update t set v = 'NODE'");
     await awaitStatus(replab, /diverged/);
+    await ok('expect', 'health.shards[0].conflicts.lostAtLeast = null', '--within', longLimit);
     expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2', '1n1']);
 
     await writeApart("insert into t values (2, 'NODE')");

@@ -49,9 +49,9 @@ function describeOutcome(
   isAnyFound: boolean,
 ): readonly Span[] {
   const rule = policy === null ? '' : ` (${policy})`;
-  if (handling === 'overwrite' || lostAtLeast === null)
-    return [['dim', 'concurrent updates can be lost uncounted']];
+  if (lostAtLeast === null) return [['caution', 'cannot tell if concurrent updates were lost']];
   if (lostAtLeast > 0) return [['caution', `at least ${count(lostAtLeast, 'write')} lost${rule}`]];
+  if (handling === 'overwrite') return [];
   const outcomes = { discard: 'no lost write is known', merge: 'merged', keep: 'kept as siblings' };
   return isAnyFound ? [outcomes[handling]] : [];
 }

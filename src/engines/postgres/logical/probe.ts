@@ -19,6 +19,8 @@ export interface SubscriptionState {
   readonly node: NodeId;
   /** Reads show the WAL of that node up to here. */
   readonly applied: number;
+  /** The end of the last transaction with changed rows that has arrived. The publisher sends no others. */
+  readonly lastWrite: number;
   /** The worker is connected to that node. */
   readonly isHeard: boolean;
   /** With `manualFix`, the worker goes on by itself once the user has repeated a DDL statement here. */
@@ -52,7 +54,7 @@ interface StateRow extends Record<
 }
 
 /** `reached` is the publisher's LSN up to which the worker has applied, and `shown` the one up to which reads see that. */
-interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached', string> {
+interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached' | 'origin', string> {
   readonly isHeard: boolean;
   readonly stats: Readonly<Record<string, unknown>> | null;
 }
@@ -72,6 +74,7 @@ const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn,
     where slot_name ~ '^${slotPrefix}n\\d+$' and wal_status = 'lost') as lost,
   (select coalesce(json_agg(one order by name), '[]') from (
     select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
+      coalesce((select remote_lsn from pg_replication_origin_status where external_id = 'pg_' || oid), '0/0') as origin,
       exists (select from pg_stat_subscription where subid = s.oid and received_lsn is not null) as "isHeard",
       (select to_json(stats) from pg_stat_subscription_stats as stats where subid = s.oid) as stats
     from pg_subscription s where subname ~ '^${subscriptionPrefix}n\\d+$') as one) as subscriptions,
@@ -116,21 +119,22 @@ export class LogicalProbe {
   }
 
   #describe(
-    { oid, name, shown, reached, isHeard }: SubscriptionRow,
+    { oid, name, shown, reached, origin, isHeard }: SubscriptionRow,
     error: ApplyError | undefined,
   ): SubscriptionState {
     const applied = Math.max(this.#applied.get(oid) ?? 0, parseLsn(shown));
     this.#applied.set(oid, applied);
     const node = name.slice(subscriptionPrefix.length);
+    const progress = { node, applied, lastWrite: parseLsn(origin) };
     if (error === undefined || Math.max(applied, parseLsn(reached)) > error.finish)
-      return { node, applied, isHeard, halt: null };
+      return { ...progress, isHeard, halt: null };
 
     const manualFix = schemaError.test(error.reason)
       ? 'repeat the DDL at this node, and it goes on'
       : undefined;
     const reason = manualFix === undefined ? error.reason : `${error.reason}; ${manualFix}`;
     // The worker connects and fails in turns, and the status must not change with that.
-    return { node, applied, isHeard: false, halt: { ...error, reason, manualFix } };
+    return { ...progress, isHeard: false, halt: { ...error, reason, manualFix } };
   }
 }
 

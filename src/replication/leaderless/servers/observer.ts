@@ -3,6 +3,7 @@
  * server has a digest for each peer, over the keys that both store. If all pairs match, the summary is "each key is on 3 of
  * 3 nodes (w 2, r 2), and all of them agree".
  */
+import { Deletions } from '../../causality/deletions.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -52,6 +53,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   /** The replicas of each partition that any answer has named. A node with an empty disk knows none. */
   readonly #replicasByPartition = new Map<PartitionId, readonly NodeId[]>();
   readonly #losses = new LeaderlessLosses();
+  #deletions = new Deletions();
 
   readonly memory = this.#losses.memory;
 
@@ -66,6 +68,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     this.#isMoving = fingerprint !== this.#fingerprint;
     this.#fingerprint = fingerprint;
     this.#losses.beginRound();
+    for (const { replicas } of answers) this.#deletions.merge(replicas[0]!.deletions);
   }
 
   isMoving(): boolean {
@@ -76,6 +79,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     this.#fingerprint = '';
     this.#replicasByPartition.clear();
     this.#losses.forget();
+    this.#deletions = new Deletions();
   }
 
   report(nodes: readonly SeenNode<QuorumStatus>[], nowMs: number): ClusterReport {
@@ -121,7 +125,11 @@ export class QuorumObserver implements Observer<QuorumStatus> {
         ]),
       ),
     };
-    const notes = [...this.#losses.listNotes(settings.versions), ...listNotes(answered, settings)];
+    const notes = [
+      ...this.#losses.listNotes(settings.versions),
+      ...this.#deletions.listNotes(),
+      ...listNotes(answered, settings),
+    ];
     return { cluster: {}, options, summary, facts: {}, notes, shards: [shard] };
   }
 

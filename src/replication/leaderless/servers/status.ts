@@ -1,3 +1,4 @@
+import type { DeletionVerdicts } from '../../causality/deletions.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { SharingStatus } from '../agreement.ts';
 import type { PartitionSummary } from '../stale-replicas.ts';
@@ -10,6 +11,7 @@ export interface QuorumStatus extends SharingStatus {
   readonly divergence: string | null;
   /** The number of keys that have several values on this server. */
   readonly siblings: number;
+  readonly deletions?: DeletionVerdicts;
   /** The servers place their data themselves, so `homes` names the nodes that store each partition. Null: all nodes. */
   readonly partitions: readonly (PartitionSummary & { readonly homes: readonly NodeId[] | null })[];
   /** The number of writes that the server has stored. Only its growth has a meaning. */

@@ -3,7 +3,7 @@
  * others, so each is compared with the union of all changes. Its `have` counts the changes that it has applied of each
  * origin: if n1 has {n1: 5, n2: 2} and n2 has {n1: 3, n2: 3}, then n1 is 1 change behind, and n2 is 2 behind.
  *
- * A *finding* is a problem that affects the cluster's health and `wait`, whereas a *note* only informs. Lost writes,
+ * A *finding* is a problem that is in the cluster's summary and affects `wait`, whereas a *note* only informs. Lost writes,
  * and changes that only one node has, are notes.
  */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
@@ -26,13 +26,13 @@ import {
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import { describeConflictLosses } from '../../status/conflict-losses.ts';
-import type { DiskId } from '../../node-id.ts';
+import { nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
 import { conflictPolicyOf, type PolicyName } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
 import { LaggingNodes } from '../lagging-nodes.ts';
-import { SoleCopies } from '../sole-copies.ts';
+import { describeWipedLeaders, SoleCopies } from '../sole-copies.ts';
 import { noTraffic, type ChangeTraffic, type ConflictLosers, type MultiLeaderStatus } from '../status.ts';
 import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
 import {
@@ -91,6 +91,8 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
    * region can overwrite its records between two probes.
    */
   #losers = new Set<string>();
+  /** The leaders that have lost a disk. */
+  #wiped = new Set<NodeId>();
   readonly #comparisons = new Comparisons();
   readonly #lagging = new LaggingNodes('change');
   readonly #copies = new SoleCopies<VersionVector>(
@@ -100,10 +102,11 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
 
   /** What survives `down --keep`. */
   readonly memory = {
-    dump: () => ({ seen: this.#seenChanges, losers: [...this.#losers] }),
+    dump: () => ({ seen: this.#seenChanges, losers: [...this.#losers], wiped: [...this.#wiped] }),
     load: (dumped: unknown): void => {
-      // Older releases kept no losers.
-      const { seen, losers = [] } = dumped as { seen: VersionVector; losers?: readonly string[] };
+      // Older releases kept only `seen`.
+      const { seen, losers, wiped } = dumped as { seen: VersionVector; losers?: string[]; wiped?: NodeId[] };
+      this.#wiped = new Set(wiped);
       this.#seenChanges = seen;
       this.#losers = new Set(losers);
     },
@@ -119,6 +122,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       this.#lastStatuses.set(disk, status);
       this.#seenChanges = [status.totals.have, status.cut].reduce(joinClocks, this.#seenChanges);
     }
+    this.#noteWipedLeaders(answers);
     this.#noteLosers(answers.map(({ replicas }) => replicas[0]!.losers));
     this.#comparisons.note(answers);
     this.#fingerprints = [
@@ -136,6 +140,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     this.#seenChanges = [];
     this.#lastStatuses.clear();
     this.#losers.clear();
+    this.#wiped.clear();
     this.#copies.forget();
     this.#lagging.forget();
     this.#comparisons.forget();
@@ -180,12 +185,20 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       facts: { topology: round.settings.topology },
       notes: [
         ...describeLostChanges(lost),
+        ...((lost ?? 0) === 0 ? describeWipedLeaders([...this.#wiped]) : []),
         ...describeConflictLosses(this.#losers.size, policy),
         ...copies.notes,
         ...describeOpenConflicts(round),
       ],
       shards: [shard],
     };
+  }
+
+  #noteWipedLeaders(answers: readonly ProbeAnswer[]): void {
+    for (const [disk, { role }] of this.#lastStatuses) {
+      const successor = answers.find((answer) => answer.id === nodeOfDisk(disk) && answer.disk !== disk);
+      if (role === 'leader' && successor !== undefined) this.#wiped.add(successor.id);
+    }
   }
 
   /** A lost write is *revived* if reads show it again. A lagging node may still list it as lost, so revivals come last. */

@@ -9,7 +9,6 @@ import type { NodeId } from '../../node-id.ts';
 import type {
   ClusterReport,
   ConflictReport,
-  HealthNote,
   ObservedCluster,
   Observer,
   ProbeAnswer,
@@ -18,6 +17,7 @@ import type {
   ShardReport,
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
+import { Deletions } from '../../causality/deletions.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
 import { LaggingNodes } from '../lagging-nodes.ts';
 import { SoleCopies } from '../sole-copies.ts';
@@ -55,14 +55,6 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
 export type MeshReport = Pick<MeshRound, 'regions' | 'origins' | 'unit'> &
   Partial<Pick<HeldRevisions, 'database' | 'unreplicated'>>;
 
-/**
- * Always shown for such engines: two updates can also cross within the ordinary replication lag, unseen by any probe.
- */
-const uncountedOverwrites: HealthNote = {
-  text: 'concurrent updates of a row overwrite each other, and replab does not count the lost ones',
-  isRoutine: true,
-};
-
 export class MeshObserver implements Observer<MeshStatus> {
   readonly #cluster: ObservedCluster;
   readonly #rules: MeshRules;
@@ -74,6 +66,7 @@ export class MeshObserver implements Observer<MeshStatus> {
   readonly #copies: SoleCopies<MeshNode>;
   readonly #losses: MeshLosses;
   readonly #lagging: LaggingNodes;
+  #deletions = new Deletions();
   /** Until the first round after a reset, a report can come with the answers of the old disks. */
   #awaitsRound = false;
 
@@ -94,6 +87,7 @@ export class MeshObserver implements Observer<MeshStatus> {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     this.#awaitsRound = false;
     this.#comparisons.note(answers);
+    for (const { status } of answered) this.#deletions.merge(status.held?.deletions);
     this.#fingerprints = [fingerprintNodes(answered), ...this.#fingerprints.slice(0, 1)];
   }
 
@@ -105,6 +99,7 @@ export class MeshObserver implements Observer<MeshStatus> {
     this.#fingerprints = [];
     this.#awaitsRound = true;
     this.#losses.forget();
+    this.#deletions = new Deletions();
     this.#copies.forget();
     this.#lagging.forget();
     this.#progress?.forget();
@@ -128,17 +123,13 @@ export class MeshObserver implements Observer<MeshStatus> {
       new Map(isKnown ? round.answered.map((node) => [node.id, node]) : []),
     );
 
-    const conflicts = reportConflicts(round, answered);
+    if (this.#rules.keepsRevisions !== true && !this.#awaitsRound) this.#losses.overwrites.note(nodes);
+    const conflicts = this.#reportConflicts(answered);
     const replicas = Object.fromEntries(
       round.answered.map((node) => [node.id, reportServer(node, round, copies.missingAtLeast)]),
     );
     const judged = reportMesh(round, data);
     const lagging = this.#lagging.listFindings(replicas, nowMs);
-    if (conflicts.handling === 'overwrite' && !this.#awaitsRound)
-      this.#losses.noteConcurrentWrites(
-        nodes,
-        lagging.map(({ node }) => node),
-      );
 
     const findings = [...judged.findings, ...lagging];
     const shard: ShardReport = { ...judged, findings, soleCopies: copies.soleCopies, conflicts, replicas };
@@ -157,23 +148,25 @@ export class MeshObserver implements Observer<MeshStatus> {
       notes: [
         ...this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies),
         ...copies.notes,
-        ...(conflicts.handling === 'overwrite' ? [uncountedOverwrites] : []),
+        ...this.#deletions.listNotes(),
         ...(unreplicated.length === 0 ? [] : [{ text: unreplicatedNote }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
       ],
       shards: [shard],
     };
   }
-}
 
-/** Servers with revisions keep concurrent writes. The others overwrite them, and do not count how many. */
-function reportConflicts({ keepsRevisions }: MeshRound, answered: readonly MeshNode[]): ConflictReport {
-  const found: Record<NodeId, number> = {};
-  for (const { id, status } of answered) {
-    if (status.held) found[id] = status.conflicts?.['siblings'] ?? 0;
+  /** Servers with revisions keep concurrent values. The others overwrite them, and do not count how many. */
+  #reportConflicts(answered: readonly MeshNode[]): ConflictReport {
+    const found: Record<NodeId, number> = {};
+    for (const { id, status } of answered) {
+      if (status.held) found[id] = status.conflicts?.['siblings'] ?? 0;
+    }
+    if (this.#rules.keepsRevisions === true)
+      return { handling: 'keep', policy: null, found, lostAtLeast: this.#deletions.count('lost') };
+    const lostAtLeast = this.#losses.overwrites.isRuledOut ? 0 : null;
+    return { handling: 'overwrite', policy: null, found, lostAtLeast };
   }
-  if (keepsRevisions === true) return { handling: 'keep', policy: null, found, lostAtLeast: 0 };
-  return { handling: 'overwrite', policy: null, found, lostAtLeast: null };
 }
 
 /** Null if positions are bytes, which say nothing about the number of writes. */

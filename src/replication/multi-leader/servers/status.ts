@@ -1,3 +1,4 @@
+import type { DeletionVerdicts } from '../../causality/deletions.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 import type { SlotStatus } from '../../status/inactive-slots.ts';
@@ -12,6 +13,10 @@ export interface MeshStatus extends ReplicaStatus, SlotStatus {
   readonly written: number;
   /** For each other server, the `written` up to which reads here show that server's writes. A missing server counts as 0. */
   readonly applied: Readonly<Record<NodeId, number>>;
+  /** Only if `written` also grows without writes: for each other server, the position of its last write that has arrived. */
+  readonly lastWrites?: Readonly<Record<NodeId, number>>;
+  /** A change from another server has met a row that a different one wrote last, or no row. Absent if the engine cannot tell. */
+  readonly hasSharedRows?: boolean;
   /** The nodes from which it is set up to copy. */
   readonly sources: readonly MeshSource[];
   /** The conflicts that the engine has counted here, by its own name for their kind; null if it counts none. */
@@ -34,6 +39,7 @@ export interface HeldRevisions {
   readonly database: string;
   /** The other databases of this server. */
   readonly unreplicated: readonly string[];
+  readonly deletions?: DeletionVerdicts;
   /** For each key, the ids of its newest revisions (`revs`), and of their ancestors (`replaces`). */
   readonly keys: ReadonlyMap<
     string,

@@ -101,35 +101,46 @@ test('what only a dead server had stays known, and is lost if it returns with an
   observer.note([]);
   look({ ...renewed, skippedUpdates: 2 });
   expect(look(renewed)).toEqual([0, 'a node has skipped 2 updates of a missing row']);
+  // It may have acknowledged a write after its last probe.
+  expect(look(renewed, 201)).toContain(
+    'the old disk of n1 may have had acknowledged writes that no other disk has',
+  );
 });
 
-const overwritten = ["n1 and n2 may have overwritten each other's writes"];
-
-test.for([
-  ['both write apart for long', 'transaction', [2, 2, 1], 'c', 1000, overwritten],
-  ['both write within the ordinary lag', 'transaction', [2, 2, 1], 'c', 500, []],
-  ['only one writes', 'transaction', all, 'a', 1000, []],
-  ['both write, and positions are bytes', 'byte', [2, 2, 1], 'c', 1000, overwritten],
-  ['both make the same update', 'byte', [2, 2, 1], 'b', 1000, overwritten],
-  ['the log of one grows without writes', 'byte', [2, 2, 1], 'a', 1000, []],
-] as const)('the warnings after a heal if %s', ([, unit, second, digest, apartMs, warnings]) => {
-  const observer = new MeshObserver(
-    { shards: 1, options: { topology: 'all-to-all' }, replaced: [] },
-    { unit },
-  );
-  const look = (nowMs: number, ...states: readonly (readonly [readonly number[], string])[]) => {
-    const nodes = members.map((id, i) => ({
-      id,
+/** Plays rounds of two servers. `21/10` means that n1 has the positions 2 and 1, and n2 has 1 and 0. */
+function countOverwrites(rounds: string, more: (round: number) => Partial<MeshStatus> = () => ({})) {
+  const cluster = { shards: 1, options: { topology: 'all-to-all' }, replaced: [] };
+  const observer = new MeshObserver(cluster, { unit: 'transaction' });
+  const reports = rounds.split(' ').map((round, number) => {
+    const nodes = round.split('/').map((word, i) => ({
+      id: members[i]!,
       disk: i + 1,
       state: 'running' as const,
-      replicas: [describeServer(id, states[i]!)],
+      replicas: [{ ...describeServer(members[i]!, [Array.from(`${word}0`, Number), 'a']), ...more(number) }],
       isAudited: true,
     }));
-    return observer.report(nodes, nowMs).notes;
-  };
-  look(-200, [all, 'a'], [all, 'a'], [all, 'a']);
-  for (const nowMs of [0, apartMs]) look(nowMs, [[3, 1, 1], 'b'], [second, digest], [second, digest]);
-  const healed = [second.with(0, 3), 'd'] as const;
-  const notes = look(5000, healed, healed, healed);
-  expect(notes.filter(({ isRoutine }) => !isRoutine).map(({ brief }) => brief)).toEqual(warnings);
+    return observer.report(nodes, 0);
+  });
+  const { notes, shards } = reports.at(-1)!;
+  const { lostAtLeast } = shards[0]!.conflicts!;
+  const warnings = lostAtLeast === null ? ["n1 and n2 may have overwritten each other's writes"] : [];
+  expect(notes.map(({ brief }) => brief)).toEqual(warnings);
+  return lostAtLeast;
+}
+
+test.for([
+  [0, 'only one writes', '11/11 31/21 51/41 51/51'],
+  [0, 'they write in turn', '11/11 21/11 21/21 21/22 22/22'],
+  [null, 'both write during a cut', '11/11 21/11 21/12 22/22'],
+  [null, 'both write between two probes', '11/11 22/22'],
+] as const)('the lost updates are %s if %s', ([lost, , rounds]) => {
+  expect(countOverwrites(rounds)).toBe(lost);
+});
+
+test('a log that grows without writes, and writes to different rows, lose nothing', () => {
+  const rounds = '11/11 22/22 22/22';
+  expect(countOverwrites(rounds, (round) => ({ lastWrites: { n1: round, n2: 1 } }))).toBe(0);
+  expect(countOverwrites(rounds, () => ({ hasSharedRows: false }))).toBe(0);
+  // The counters of a server come late.
+  expect(countOverwrites(rounds, (round) => ({ hasSharedRows: round === 2 }))).toBeNull();
 });
