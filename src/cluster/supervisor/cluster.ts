@@ -8,6 +8,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { AddressChoice } from '../../model/address.ts';
 import { markOf } from '../state/cluster-record.ts';
 import { paths } from '../state/state-dir.ts';
+import { explainUnseenClients } from '../state/unseen-clients.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import { derivePassword } from '../servers/drivers/login.ts';
@@ -127,7 +128,7 @@ export async function createCluster(
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
 
   // The parts that observe the nodes.
-  const observer = observeCluster(kind, record, replacedDisks(events.after(0).map(readEvent), nodes));
+  const observer = observeCluster(kind, record, replacedDisks(events.after(0).map(readEvent), nodes), dir);
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: descriptor, observer });
   const saveObserved = keepObserverMemory({ dir, record, observer, sampler, events });
@@ -162,6 +163,7 @@ function observeCluster(
   { descriptor, engine }: SupervisorKind,
   record: RecordFile,
   replaced: readonly DiskId[],
+  dir: string,
 ): Observer {
   const { shards, options, config } = record.now.spec;
   return descriptor.observe({
@@ -169,6 +171,7 @@ function observeCluster(
     options,
     replaced,
     isFiltered: describeFilter(engine.filters, config) !== null,
+    mayHaveOtherClients: () => explainUnseenClients(dir) !== null,
     readConfiguration: () => record.now.configuration,
     readChosenLeader: () => (record.now.writers?.isElected === false ? record.now.writers.node : null),
   });

@@ -44,7 +44,7 @@ export const pgLeaderMode: ServerMode = {
     operations: sqlEngineOperations,
     unit: 'byte',
     // Any session can set `synchronous_commit = local`.
-    hasOptInSync: true,
+    syncChoice: 'opt-out',
     formatPosition: formatLsn,
   }),
   lagging: (options) =>

@@ -74,7 +74,7 @@ export const redisLeaderMode: ServerMode = {
     options,
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas'],
     unit: 'byte',
-    hasOptInSync: true,
+    syncChoice: 'opt-in',
     findOptionsMistake: ({ failover, fencing }) =>
       failover === 'sentinel' && fencing === 'off'
         ? 'failover: sentinel needs fencing=on, because Sentinels always turn an old leader into a follower'

@@ -63,6 +63,8 @@ export interface ObservedCluster {
   readConfiguration?(): Configuration | undefined;
   /** The node that the supervisor has chosen to take the writes of a real engine; null if its servers choose. */
   readChosenLeader?(): NodeId | null;
+  /** False if only replab's own commands and loads can have written to a real engine. */
+  mayHaveOtherClients?(): boolean;
   /** A setting lets a follower leave out writes, so that even a handover can lose some. */
   readonly isFiltered?: boolean;
   /** Disks that nodes lost before `up`, and that other disks replaced. */

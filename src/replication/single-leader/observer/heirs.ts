@@ -15,12 +15,12 @@ import type { LogReplicaReport } from './replica-view.ts';
 type ShownNode = LogReplicaReport & { readonly id: NodeId };
 
 /**
- * The heirs, the smallest loss first. `hasOptInSync`: `sync` holds only for clients that ask for it, as with Redis's
- * `WAIT`.
+ * The heirs, the smallest loss first. `canBypassSync`: a client can get an acknowledgement without the copies that
+ * `sync` asks for.
  */
 export function forecastHeirs(
   { cluster, replicas, writers, compared, reaches }: ShownShard,
-  hasOptInSync: boolean,
+  canBypassSync: boolean,
 ): readonly Heir[] {
   const nodes = replicas as unknown as readonly ShownNode[];
   const voters = nodes.filter(({ id, member }) => member === 'full' && !writers.includes(id));
@@ -37,7 +37,7 @@ export function forecastHeirs(
       id,
       loses: lag.entries ?? lag.bytes ?? shortfall?.atLeast ?? 0,
       hasAcknowledged:
-        !hasOptInSync && leader !== undefined && hasAcknowledged(node, leader, voters, cluster),
+        !canBypassSync && leader !== undefined && hasAcknowledged(node, leader, voters, cluster),
       hasDiverged: compared?.[id]?.result === 'diverged' || errant !== undefined,
     });
   }

@@ -9,10 +9,10 @@ import { formatCopied } from './join-view.ts';
 import type { LogReplicaReport } from './replica-view.ts';
 
 /**
- * `unit`: what the log counts, such as `entry`. `hasOptInSync`: a client can get an acknowledgement without the copies that
+ * `unit`: what the log counts, such as `entry`. `canBypassSync`: a client can get an acknowledgement without the copies that
  * `sync` asks for, as in Redis without `WAIT`.
  */
-export function createLeaderPicture(unit: string, hasOptInSync = false): ModePicture {
+export function createLeaderPicture(unit: string, canBypassSync = false): ModePicture {
   // The follower that the setting `sync` names gets a note.
   const listSetNotes: NonNullable<ModePicture['listSetNotes']> = (id, options) =>
     (options['sync'] ?? '').split(/\W+/).includes(id) ? ['synchronous'] : [];
@@ -20,7 +20,7 @@ export function createLeaderPicture(unit: string, hasOptInSync = false): ModePic
     lagUnit: unit,
     defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
-    listFailoverCandidates: (shard) => forecastHeirs(shard, hasOptInSync),
+    listFailoverCandidates: (shard) => forecastHeirs(shard, canBypassSync),
     sketch(replica, options, leader) {
       const report = replica as unknown as LogReplicaReport;
       const { role, lag, copy, hasSubset, suspects } = report;

@@ -13,7 +13,7 @@ import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
 import { formatDistance } from '../../status/distance.ts';
-import { findServerObstacle } from './write-obstacle.ts';
+import { findServerObstacle, type SyncChoice } from './write-obstacle.ts';
 import { createServerLossFinder } from './write-outcome.ts';
 
 const branchShape = objectShape({
@@ -24,17 +24,17 @@ const branchShape = objectShape({
   isRewritten: { kind: 'scalar', type: 'boolean', isOptional: true },
 });
 
-/** `electsSafely`: the engine's elections keep every acknowledged write. `hasOptInSync`: only some clients wait for followers. */
+/** `electsSafely`: the engine's elections keep every acknowledged write. `syncChoice`: only some clients wait for followers. */
 export function createServerFields(
   unit: string,
   options: readonly OptionSpec[],
   {
     electsSafely = false,
-    hasOptInSync = false,
+    syncChoice,
     formatPosition = String,
   }: {
     readonly electsSafely?: boolean;
-    readonly hasOptInSync?: boolean;
+    readonly syncChoice?: SyncChoice | undefined;
     readonly formatPosition?: (offset: number) => string;
   } = {},
 ): ModeFields {
@@ -43,10 +43,10 @@ export function createServerFields(
     page: {
       ...createLeaderPage(pluralOf(unit)),
       createLossFinder: createServerLossFinder,
-      findWriteObstacle: (situation) => findServerObstacle(situation, hasOptInSync),
+      findWriteObstacle: (situation) => findServerObstacle(situation, syncChoice),
     },
     picture: {
-      ...createLeaderPicture(unit, hasOptInSync),
+      ...createLeaderPicture(unit, syncChoice !== undefined),
       formatPosition,
       describeFailover({ log }) {
         if (log === 'logical') return 'is not possible with a logical log';

@@ -4,6 +4,7 @@ import { singleLeader } from '../mode.ts';
 import { createServerFields } from './fields.ts';
 import { ServerObserver } from './observer.ts';
 import type { ServerStatus } from './status.ts';
+import type { SyncChoice } from './write-obstacle.ts';
 
 /** The facts in which real engines with a single leader differ. */
 export interface LeaderEngineFacts extends Partial<
@@ -18,8 +19,8 @@ export interface LeaderEngineFacts extends Partial<
   readonly formatPosition?: (offset: number) => string;
   /** True if the engine's elections keep every acknowledged write, as those of Raft do. */
   readonly electsSafely?: true;
-  /** True if `sync` holds only for the clients that ask for it (`WAIT` of Redis), or that do not turn it off (PostgreSQL). */
-  readonly hasOptInSync?: true;
+  /** Absent if `sync` holds for all clients. */
+  readonly syncChoice?: SyncChoice;
 }
 
 /** The mode `single-leader` on a real engine. */
@@ -28,7 +29,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     operations,
     unit,
     electsSafely = false,
-    hasOptInSync = false,
+    syncChoice,
     formatPosition = String,
     ...descriptorFields
   } = facts;
@@ -44,7 +45,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     keepsOrder: true,
     hasShards: false,
     leaderPer: 'shard',
-    fields: createServerFields(unit, facts.options, { electsSafely, hasOptInSync, formatPosition }),
+    fields: createServerFields(unit, facts.options, { electsSafely, syncChoice, formatPosition }),
     findOptionsMistake: () => null,
     observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),
     chooseReference: (answered) =>

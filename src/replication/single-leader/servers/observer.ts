@@ -53,6 +53,12 @@ function describeDiscardedWrite(node: NodeId): HealthNote {
   return { text, topic: 'lost-writes', brief: `${node} has discarded a write` };
 }
 
+const unsafeElection: HealthNote = {
+  text: 'acknowledged writes may be gone with a disk: a node that had lost data took part in an election; `replab lost` looks for them',
+  topic: 'writes-at-risk',
+  brief: 'acknowledged writes may be gone with a disk',
+};
+
 /** With one sample of the leader's log for each round, a lag of up to about a quarter of an hour is measured in full. */
 const maxSamples = 4096;
 
@@ -112,7 +118,8 @@ export class ServerObserver implements Observer<ServerStatus> {
       answers.find((answer) => answer.id === id)?.disk ?? noDisk;
     for (const { disk, replicas } of answers) this.#lastAnswers.set(disk, replicas[0]!);
     this.#comparisons.note(answers);
-    for (const { id, status } of answered) this.#unseenWrites.noteAnswer(id, status);
+    const mayHaveOtherClients = (): boolean => this.#cluster.mayHaveOtherClients?.() ?? true;
+    for (const { id, status } of answered) this.#unseenWrites.noteAnswer(id, status, mayHaveOtherClients);
 
     // A write that a client made on a follower (an errant transaction) is gone once that node has another disk.
     for (const [disk, { errant }] of this.#lastAnswers) {
@@ -230,6 +237,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       notes: [
         ...[...this.#discarders].map(describeDiscardedWrite),
         ...this.#unseenWrites.listNotes(),
+        ...(this.#engine.electsSafely && lineage.some((view) => view.isRewritten) ? [unsafeElection] : []),
         ...this.#uncertain.slice(-1).map((epoch) => this.#describeUncertain(epoch)),
       ],
       options,

@@ -31,13 +31,15 @@ export class UnseenWrites {
     return this.#crashed.size > 0;
   }
 
-  noteAnswer(node: NodeId, status: ServerStatus): void {
+  /** replab's own clients never choose asynchronous commits, so a crash matters only if there may be others. */
+  noteAnswer(node: NodeId, status: ServerStatus, mayHaveOtherClients: () => boolean): void {
     const { leads, isWritableFollower, allowsAsyncCommit = false } = status;
     if (isWritableFollower === true) this.#writable.add(node);
     const losesAtKill = leads && (allowsAsyncCommit || status.losesAtKill === true);
     // A node that returns as a follower has been replaced, and the new epoch has a note of its own.
     const hasCrashed = this.#kills.noteAnswer(node, { leads: true, losesAtKill });
-    if (hasCrashed && leads) this.#crashed.add(node);
+    if (hasCrashed && leads && (status.losesAtKill === true || mayHaveOtherClients()))
+      this.#crashed.add(node);
   }
 
   noteEvent(event: SeenEvent): void {

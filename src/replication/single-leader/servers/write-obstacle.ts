@@ -10,8 +10,13 @@ import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { describeSyncWait, findSyncObstacle, syncFollowerMissing } from '../observer/write-obstacle.ts';
 import { readSettings } from '../settings.ts';
 
-/** `hasOptInSync`: the option `sync` holds only for the clients that ask for it. */
-export function findServerObstacle(situation: WriteSituation, hasOptInSync: boolean): WriteObstacle | null {
+/** A client can ask to wait for followers (`WAIT` of Redis), or not to wait (`synchronous_commit` of PostgreSQL). */
+export type SyncChoice = 'opt-in' | 'opt-out';
+
+export function findServerObstacle(
+  situation: WriteSituation,
+  syncChoice: SyncChoice | undefined,
+): WriteObstacle | null {
   const { node, members, reached, replicas } = situation;
   const { refusal, syncRule } = (replicas[node] ?? {}) as Partial<LogReplicaReport>;
   if (refusal != null)
@@ -19,7 +24,7 @@ export function findServerObstacle(situation: WriteSituation, hasOptInSync: bool
 
   const confirming = reached.filter((id) => replicas[id] === undefined || replicas[id]['leader'] === node);
   const byOptions = findSyncObstacle(situation, confirming);
-  if (hasOptInSync) return predictRefusal(situation) ?? (byOptions && limitToOptIn(byOptions));
+  if (syncChoice === 'opt-in') return predictRefusal(situation) ?? (byOptions && limitToOptIn(byOptions));
   if (syncRule == null) return byOptions;
 
   // A leader still lists a follower for a while after their link is cut.

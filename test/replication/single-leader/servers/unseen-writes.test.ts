@@ -27,8 +27,16 @@ test.for([
   ],
 ] as const)('the notes on %s', ([, before, name, after, briefs]) => {
   const unseen = new UnseenWrites();
-  unseen.noteAnswer('n1', before as ServerStatus);
+  unseen.noteAnswer('n1', before as ServerStatus, () => true);
   unseen.noteEvent({ name, node: 'n1', fields: {} } as SeenEvent);
-  unseen.noteAnswer('n1', after as ServerStatus);
+  unseen.noteAnswer('n1', after as ServerStatus, () => true);
   expect(new UnseenWrites(unseen.dump()).listNotes().map(({ brief }) => brief)).toEqual(briefs);
+});
+
+test("a crash is harmless while only replab's own clients can have written", () => {
+  const unseen = new UnseenWrites();
+  unseen.noteAnswer('n1', primary as ServerStatus, () => false);
+  unseen.noteEvent({ name: 'killed', node: 'n1', fields: {} } as SeenEvent);
+  unseen.noteAnswer('n1', primary as ServerStatus, () => false);
+  expect(unseen.listNotes()).toEqual([]);
 });
