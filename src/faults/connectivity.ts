@@ -10,6 +10,8 @@ import { isFor, type ShapePart } from './shape.ts';
 export interface Connectivity {
   /** Ids of the faults that hold, reset or lose all messages from `from` to `to`. */
   cutBy(from: LinkEndpoint, to: NodeId): readonly string[];
+  /** True if the link between two nodes is cut in neither direction. */
+  reaches(a: NodeId, b: NodeId): boolean;
   /** True if no heartbeat of `from` reaches `to`. */
   losesHeartbeats(from: NodeId, to: NodeId): boolean;
   /** Ids of the faults that make the messages from `from` to `to` slow or lossy. */
@@ -53,6 +55,7 @@ export function connectivityUnder(
   if (active.length === 0)
     return {
       cutBy: () => [],
+      reaches: () => true,
       losesHeartbeats: () => false,
       slowedBy: () => [],
       shapeOf: () => [],
@@ -86,7 +89,8 @@ export function connectivityUnder(
   const oneWay = ids.flatMap((from) =>
     ids.filter((to) => isHeld(from, to) && !isHeld(to, from)).map((to) => [from, to] as const),
   );
-  const groups = groupsOf(ids, (a, b) => !isHeld(a, b) && !isHeld(b, a));
+  const reaches: Connectivity['reaches'] = (a, b) => !isHeld(a, b) && !isHeld(b, a);
+  const groups = groupsOf(ids, reaches);
   const apart = groups.flatMap((group) =>
     group.flatMap((a, i) =>
       group.slice(i + 1).flatMap((b) => (isHeld(a, b) && isHeld(b, a) ? [[a, b] as const] : [])),
@@ -94,6 +98,7 @@ export function connectivityUnder(
   );
   return {
     cutBy,
+    reaches,
     losesHeartbeats,
     slowedBy,
     shapeOf: (from, to) => judge(from, to).shape,

@@ -23,10 +23,8 @@ export function listLeaders({ snapshot }: Frame): readonly NodeId[] {
 
 /** The other running nodes with which this one can exchange messages in both directions. */
 function listReachable(frame: Frame, node: NodeId): readonly NodeId[] {
-  const { cutBy } = connectivityOf(frame.snapshot);
-  return listRunning(frame).filter(
-    (id) => id !== node && cutBy(node, id).length + cutBy(id, node).length === 0,
-  );
+  const { reaches } = connectivityOf(frame.snapshot);
+  return listRunning(frame).filter((id) => id !== node && reaches(node, id));
 }
 
 /**

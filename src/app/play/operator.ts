@@ -134,8 +134,7 @@ export class PlayOperator {
     if (node !== null && this.#cluster.world.node(node).state === 'down')
       return onReply(refuse(quoteError('node-down', { node })));
 
-    const { cutBy } = connectivityOf(this.#cluster.takeSnapshot());
-    const reaches = (a: NodeId, b: NodeId): boolean => cutBy(a, b).length + cutBy(b, a).length === 0;
+    const { reaches } = connectivityOf(this.#cluster.takeSnapshot());
     const onChosen = (chosen: NodeId): void => void (node = chosen);
     this.#isPromoting = true;
     this.#supervisor.carryOut(

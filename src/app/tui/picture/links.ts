@@ -74,7 +74,7 @@ function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLo
   if (there.length + back.length === 0) return loaded;
   // Each write stands on its sender's side of the mark.
   const { cut, paused, backwards, forwards } = story.glyphs;
-  const isCut = story.wires.cutBy(a.id, b.id).length + story.wires.cutBy(b.id, a.id).length > 0;
+  const isCut = !story.wires.reaches(a.id, b.id);
   const marks = isCut && link !== null ? link.labels.slice(-3) : [isCut ? cut : paused];
   const join = (i: number, mark: string): string =>
     [

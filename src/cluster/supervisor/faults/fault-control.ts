@@ -138,8 +138,7 @@ export class FaultControl {
   /** Which nodes reach each other, in both directions, under the faults in force. Nodes notice a cut only after a timeout. */
   readCuts(): (a: NodeId, b: NodeId) => boolean {
     const { record, engine } = this.#world;
-    const { cutBy } = connectivityUnder(this.#ids, record.now.faults, engine.name);
-    return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
+    return connectivityUnder(this.#ids, record.now.faults, engine.name).reaches;
   }
 
   linksPass(a: NodeId, b: NodeId): boolean {

@@ -271,8 +271,8 @@ export class Pacer {
     return [...this.#lags].filter(([, { seen, delayMs }]) => seen.fault?.id === fault && delayMs > 0);
   }
 
-  #reaches(id: NodeId, peer: NodeId, { cutBy }: Connectivity): boolean {
-    return cutBy(id, peer).length + cutBy(peer, id).length === 0 && this.#findNode(peer)?.state === 'running';
+  #reaches(id: NodeId, peer: NodeId, { reaches }: Connectivity): boolean {
+    return reaches(id, peer) && this.#findNode(peer)?.state === 'running';
   }
 
   #findNode(id: NodeId): ManagedNode | undefined {

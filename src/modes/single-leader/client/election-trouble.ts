@@ -60,8 +60,7 @@ export function findMissingMajority(snapshot: Snapshot, node: string): Trouble |
   const wires = connectivityOf(snapshot);
   const { nodes, votesNeeded } = withLeaders(snapshot, 'elections');
   const absent = nodes.filter(
-    ({ id, state }) =>
-      id !== node && (state !== 'running' || wires.cutBy(id, node).length + wires.cutBy(node, id).length > 0),
+    ({ id, state }) => id !== node && (state !== 'running' || !wires.reaches(id, node)),
   );
   return nodes.length - absent.length >= votesNeeded ? null : findVoterTrouble(snapshot, node);
 }

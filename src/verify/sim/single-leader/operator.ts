@@ -234,8 +234,7 @@ export class SingleLeaderOperator extends Operator {
 
   /** No handover crosses a cut that is in force when it begins. */
   #readCuts(): Reaches {
-    const { cutBy } = connectivityUnder(this.#world.ids, this.#world.faults, 'replab');
-    return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
+    return connectivityUnder(this.#world.ids, this.#world.faults, 'replab').reaches;
   }
 
   /** In one promotion of ten, the supervisor dies after at most 11 steps. */
