@@ -60,6 +60,13 @@ test.for([
   ['naive failover and all followers', { ...naive, sync: 'all' }, [tookOver], kept],
   ['the same and a wiped disk', { ...naive, sync: 'all' }, [event('wiped', 'n2'), tookOver], least],
   ['no fencing', { ...naive, fencing: 'off' }, [tookOver], []],
+  ['`refuse`, while no node stays out', { rejoin: 'refuse' }, [], all],
+  [
+    'a follower whose log is gone',
+    { rejoin: 'refuse' },
+    [event('kept-out', 'n2')],
+    ['linearizable', 'lost-writes'],
+  ],
   ['nodes that stay out', { rejoin: 'refuse' }, [elected], ['linearizable', 'lost-writes']],
 ] as const)('the promises of the preset consensus with %s', ([, options, happened, expected]) => {
   expect(findPromised(options, happened)).toEqual(expected);

@@ -29,6 +29,8 @@ export interface EndedPromises {
   readonly lost: string | null;
   /** Every follower had applied a write before it was acknowledged. */
   readonly isEverywhere: boolean;
+  /** `rejoin=refuse` has kept a node out. */
+  readonly hasKeptOut: boolean;
 }
 
 const noCopies: Copies = { count: 0, node: null };
@@ -41,6 +43,7 @@ const otherEvents: readonly EventName[] = [
   'set',
   'sync-degraded',
   'designated',
+  'kept-out',
   'reset',
 ];
 
@@ -58,7 +61,7 @@ export function endedPromisesOf(
 ): EndedPromises {
   const replay = new EventReplay(setup, nodes, failovers);
   for (const event of happened) replay.add(event);
-  return replay.result();
+  return { ...replay.result(), hasKeptOut: happened.some(({ name }) => name === 'kept-out') };
 }
 
 class EventReplay {
@@ -97,7 +100,7 @@ class EventReplay {
       );
   }
 
-  result(): EndedPromises {
+  result(): Omit<EndedPromises, 'hasKeptOut'> {
     return {
       moved: this.#moved,
       discarded: this.#discarded,

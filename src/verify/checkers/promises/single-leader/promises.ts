@@ -49,7 +49,10 @@ function factsOf(
     isEverywhere,
     shards,
     whyOneCopy: readsLeader && lost === null ? explainOneCopy(moved, failovers) : null,
-    whyDiverging: explainDivergence(failovers, ended.discarded !== null),
+    whyDiverging:
+      ended.discarded === null && !ended.hasKeptOut
+        ? null
+        : explainDivergence(failovers, ended.discarded !== null),
     whyStale: readsLeader
       ? `${moved}, and a client may read at the old leader until it hears of that`
       : `reads go to ${readsOneNode ? read : (readPolicyWords[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
