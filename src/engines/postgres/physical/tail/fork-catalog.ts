@@ -44,6 +44,9 @@ const oids = {
 const classRow = { name: 4, schema: 68, file: 88, bytes: 92 };
 const attributeRow = { name: 4, type: 68, bytes: 72 };
 
+/** replab creates this table in single-user mode, so its oid is in the range of the system's tables. */
+const keyTable = 'replab_kv';
+
 const selectFacts = `select json_build_object(
   'oid', (select oid::int8 from pg_database where datname = current_database()), 'name', current_database(),
   'schemas', (select json_object_agg(oid, nspname) from pg_namespace),
@@ -56,7 +59,7 @@ const selectFacts = `select json_build_object(
       'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'ctid', c.ctid, 'columns', array(
         select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign,
           'isVirtual', attgenerated = 'v', 'ctid', ctid)
-        from pg_attribute where attrelid = c.oid and attnum > 0 and (c.oid >= ${oids.firstOfUsers} or c.oid = ${oids.attributes}) order by attnum)))
+        from pg_attribute where attrelid = c.oid and attnum > 0 and (c.oid >= ${oids.firstOfUsers} or c.oid = ${oids.attributes} or relname = '${keyTable}') order by attnum)))
     from pg_class c where relkind in ('r', 't') or c.oid >= ${oids.firstOfUsers})) as facts`;
 
 /** The tables of all databases that can be read. The database of the connection comes first. */
@@ -209,5 +212,6 @@ function nameColumn(attname: string): string | null {
 export function classifyTable({ oid, schema, name }: StoredTable): 'user' | 'system' | 'internal' {
   if (schema === oids.toastSchema || /^pg_(?:temp_\d+|shdepend|statistic|statistic_ext_data)$/.test(name))
     return 'internal';
-  return oid < oids.firstOfUsers && !name.startsWith('pg_largeobject') ? 'system' : 'user';
+  const hasUserData = name === keyTable || name.startsWith('pg_largeobject');
+  return oid < oids.firstOfUsers && !hasUserData ? 'system' : 'user';
 }
