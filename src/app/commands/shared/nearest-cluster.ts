@@ -41,13 +41,14 @@ export const nearestClusters: readonly NearestCluster[] = [
   },
   {
     products: ['elastic', 'elasticsearch', 'kafka', 'opensearch'],
-    options: '--sync all --on-sync-lost degrade',
-    likeness: 'a leader can wait for all in-sync replicas, and stops waiting for one that has failed',
+    options: '--sync 1',
+    likeness: 'one leader takes each write, and can wait for followers before it acknowledges it',
   },
   {
     products: ['galera'],
     options: '--mode multi-leader --detection sync',
-    likeness: 'every node accepts writes, and conflicts are detected before the commit',
+    likeness:
+      'every node accepts writes, and conflicts are detected before the commit; but in replab a write needs all nodes, not a majority',
   },
   {
     products: ['litefs', 'litestream', 'sqlite', 'sqlite3'],
