@@ -9,6 +9,7 @@ import { isFaultStart, type ClusterEvent } from '../../model/event.ts';
 import { endsProcess } from '../../model/node-states.ts';
 import { isOneOf } from '../../replication/events/event.ts';
 import { shardsOf } from '../../replication/shard.ts';
+import { noLeader } from '../../replication/status/observer.ts';
 import type { TimeRange } from '../page/page-data.ts';
 import { sayElapsed } from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
@@ -20,14 +21,12 @@ export interface Downtime extends NamedRange {
   readonly causes: readonly string[];
   /** The node whose promotion ended it. */
   readonly next: string | null;
-  /** `reset`: a reset cut it short. `never`: it lasted until the cluster or its records ended. */
-  readonly recovery: 'recovered' | 'reset' | 'never';
+  /** `cut-short`: by a `reset` or by `down --keep`. `never`: it lasted until the cluster or its records ended. */
+  readonly recovery: 'recovered' | 'cut-short' | 'never';
 }
 
 type Stop = TimeRange & Pick<Downtime, 'next'> & { readonly why: string };
 type Past = Pick<Recording, 'spec' | 'events' | 'snapshots' | 'endMs'>;
-
-export const noLeader = 'no leader';
 
 /** `outages` are the times without a leader. They come from events, so they are more exact than snapshots. */
 export function listDowntime(past: Past, outages: readonly Outage[]): readonly Downtime[] {
@@ -88,8 +87,10 @@ function describeDowntime(stops: readonly Stop[], shard: number | null, { events
   const { toMs, next } = stops.toSorted((a, b) => a.toMs - b.toMs).at(-1)!;
   const range = { fromMs: stops[0]!.fromMs, toMs };
   const causes = [...new Set(stops.map(({ why }) => why))];
-  const end = findBreak(events, range)?.name;
-  const isOpen = end === 'down' || toMs >= endMs;
+  const end = findBreak(events, range);
+  const startsAgain = events.some(({ name, tMs }) => isOneOf(name, 'reset', 'up') && tMs >= toMs);
+  const isOpen = end !== undefined || toMs >= endMs;
+  const openEnd = startsAgain ? 'cut-short' : 'never';
   const what = causes.join() === noLeader ? noLeader : 'no writes';
   return {
     ...range,
@@ -97,6 +98,6 @@ function describeDowntime(stops: readonly Stop[], shard: number | null, { events
     shard,
     causes,
     next,
-    recovery: end === 'reset' ? 'reset' : isOpen ? 'never' : 'recovered',
+    recovery: isOpen ? openEnd : 'recovered',
   };
 }

@@ -8,7 +8,8 @@ import { isSiblings } from '../../verify/history/value.ts';
 import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
 import { printAmount, printCount } from '../page/wording.ts';
 import { sayTimestamp } from './conflicts.ts';
-import { noLeader, type Downtime } from './downtime.ts';
+import { noLeader } from '../../replication/status/observer.ts';
+import type { Downtime } from './downtime.ts';
 import type { TellingMessage } from './message-labels.ts';
 import { isDuring, nameReads, type TimedOperation } from './operations.ts';
 import {

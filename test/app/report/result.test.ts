@@ -400,6 +400,11 @@ test.for<readonly [events: readonly Happened[], seen: ReturnType<typeof seeOutag
     `for at least 2 s (${waits}), and never recovered.`,
   ],
   [
+    [first, killN3, [4000, null, 'down'], [6000, null, 'up']],
+    seeOutages([2100, waits], [7000]),
+    `for at least 2 s (${waits}).`,
+  ],
+  [
     [first, killN3, [4000, null, 'reset']],
     seeOutages([2100, waits], [4100, 'no node running'], [4200, waits], [6000]),
     `for at least 2 s (${waits}).`,

@@ -23,6 +23,7 @@ const mebibyte = 1024 * 1024;
 const maxBytes = { snapshots: 32 * mebibyte, nodes: 192 * mebibyte, proxy: 8 * mebibyte };
 /** After a round or an event the recorder waits this long, because the command behind it often takes a snapshot. */
 const settleMs = 10;
+const outageRecordMs = 900;
 /** With more links, their traffic is recorded less often: it changes all the time, and links grow with n². */
 const fewLinks = 100;
 const trafficMsPerLink = 4;
@@ -95,7 +96,10 @@ export class ClusterRecorder {
     const nowMs = this.recordingMs();
     this.#offeredMoment = describeMoment(snapshot.seq, snapshot.events);
     const gist = gistOf(snapshot);
-    if ((gist === this.#gist && !this.#hasFailed) || this.#record.lost() !== null) return;
+    // An idle cluster records nothing, and a report would not know how long its outage has lasted.
+    const hasOutage = snapshot.health.shards.some(({ findings }) => findings.some(({ outage }) => outage));
+    const isDue = hasOutage && nowMs - (this.#last?.tMs ?? 0) >= outageRecordMs;
+    if ((gist === this.#gist && !this.#hasFailed && !isDue) || this.#record.lost() !== null) return;
     this.#gist = gist;
     this.#gistWithoutLinks = snapshot.links.length > fewLinks ? gistOf({ ...snapshot, links: [] }) : null;
 
