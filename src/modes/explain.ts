@@ -21,6 +21,7 @@ import {
   checkCause,
   type FoundCause,
 } from '../cluster/client/trouble.ts';
+import type { WriteRefusal } from '../replication/single-leader/servers/status.ts';
 import { advise } from '../lib/advice.ts';
 import type { ErrorFacts } from '../cluster/control/errors/facts.ts';
 import { joinWithAnd } from '../lib/text.ts';
@@ -154,6 +155,9 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
 function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientEndpoint): FoundCause {
   const leader = onlyLeader(snapshot);
   if (leader !== null) {
+    const { refusal } = snapshot.nodes.find(({ id }) => id === leader) as { readonly refusal?: WriteRefusal };
+    if (refusal != null)
+      return checkCause({ writer: leader, isRefusing: true, because: `${leader} ${refusal.clause}` });
     const trouble = troubleOf(leader, snapshot, typeof node === 'string' ? node : from);
     const isThere = snapshot.nodes.some(({ id, state }) => id === leader && state === 'running');
     return checkCause({ ...(isThere ? { writer: leader } : candidateFacts(snapshot)), ...trouble });

@@ -36,13 +36,14 @@ export function findBlockedWrites(report: ShardReport, around: WriteSurroundings
     obstacles.push(obstacle);
   }
 
-  const { why, text, forMs, isInternal } = obstacles[0]!;
+  const { why, text, forMs, isInternal, isUncertain } = obstacles[0]!;
   const leader = writers[0]!;
   const next = isInternal === true ? null : chooseRemedy(leader, around, path);
-  const finding = { node: null, text: text!, brief: text!.split(':')[0]!, topic: 'no-writes', next } as const;
+  const [effect] = text!.split(':');
+  const finding = { node: null, text: text!, brief: `${effect}: ${why}`, topic: 'no-writes', next } as const;
   // A leader that gives up on its followers after a timeout blocks nothing until a write arrives.
-  if (forMs !== undefined && report.replicas[leader]!.pending === 0)
-    return { ...finding, level: 'caution', topic: 'writes-at-risk' };
+  const isIdle = forMs !== undefined && report.replicas[leader]!.pending === 0;
+  if (isIdle || isUncertain === true) return { ...finding, level: 'caution', topic: 'writes-at-risk' };
   return { ...finding, level: 'bad', outage: why };
 }
 
@@ -62,6 +63,8 @@ function viewWritePath(report: ShardReport, around: WriteSurroundings): WritePat
       Object.entries(report.replicas).map(([id, replica]) => [id, { ...replica }]),
     ),
     faults: listActiveFaults(around),
+    regionOf: (node) => nodes.find(({ id }) => id === node)?.region ?? null,
+    writesAnywhere: page.forwardsWrites === true,
     clients: [null, ...regions].map(clientAt),
     measureLag(node) {
       const { lag, params } = faults.find((fault) => fault.lag?.nodes.includes(node)) ?? {};
@@ -76,8 +79,12 @@ function isGone({ pid, role, isSilent }: NodeView): boolean {
   return pid === null && role === null && isSilent !== true;
 }
 
+/** Advises to start nodes only if that would be enough. */
 function chooseRemedy(leader: NodeId, { nodes }: WriteSurroundings, path: WritePath): EncodedAdvice | null {
   const full = findFullDisk(leader, path.faults);
   if (full !== undefined) return encodeAdvice('heal', [full.id]);
-  return bringBack(nodes) ?? (path.faults.length > 0 ? encodeAdvice('heal') : null);
+  const states = new Map(nodes.map(({ id }) => [id, 'running'] as const));
+  const isDueToFaults =
+    path.faults.length > 0 && findObstacleAt(leader, { ...path, states, replicas: {} }) !== null;
+  return isDueToFaults ? encodeAdvice('heal') : bringBack(nodes);
 }

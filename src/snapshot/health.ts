@@ -61,10 +61,10 @@ export function judgeHealth(report: ClusterReport, around: Surroundings): Health
     return { level: 'caution', summary: around.phase, facts, notes, noteDetails, shards };
   const { level, summary } = shards.length === 1 ? only! : judgeTogether(report.summary, shards, cut);
   // Replication can work well again after it has lost writes, or may have. That is still not good.
-  const hasLoss = noteDetails.some(({ topic }) => topic === 'lost-writes' || topic === 'writes-at-risk');
+  const losses = noteDetails.filter(({ topic }) => topic === 'lost-writes' || topic === 'writes-at-risk');
   return {
-    level: worstOf([level, hasLoss ? 'caution' : 'good']),
-    summary,
+    level: worstOf([level, losses.length > 0 ? 'caution' : 'good']),
+    summary: [summary, ...losses.map(({ text, brief }) => brief ?? text)].join('; '),
     facts,
     notes,
     noteDetails,

@@ -14,7 +14,7 @@ import type { ModePage, WriteObstacle, WriteSituation } from '../replication/sta
 import type { NodeState } from '../replication/status/observer.ts';
 
 /** One shard at one moment. */
-export interface WritePath extends Pick<WriteSituation, 'options' | 'replicas'> {
+export interface WritePath extends Pick<WriteSituation, 'options' | 'replicas' | 'regionOf'> {
   readonly page: ModePage;
   /** The processes of all members. */
   readonly states: ReadonlyMap<NodeId, NodeState>;
@@ -22,40 +22,56 @@ export interface WritePath extends Pick<WriteSituation, 'options' | 'replicas'> 
   readonly links: Connectivity;
   /** It is enough that the clients at one of these endpoints can write. */
   readonly clients: readonly ClientEndpoint[];
+  /** True if they can also send a write to any node that reaches the leader. */
+  readonly writesAnywhere: boolean;
   /** How long a `lag` holds back a node's confirmations: 0 without one, and Infinity if it is paused. */
   measureLag(node: NodeId): number;
 }
 
 /** Null: a client can get a write acknowledged at `node`. */
 export function findObstacleAt(node: NodeId, path: WritePath): WriteObstacle | null {
-  const { states, faults, links, options, replicas } = path;
-  const isConnected = (client: ClientEndpoint): boolean =>
-    links.cutBy(client, node).length === 0 &&
-    judgeFlow(faults, { from: client, to: node, direction: 'back' }).state === 'pass';
-  if (!path.clients.some(isConnected))
+  const { states, faults, links, options, replicas, regionOf } = path;
+  const members = [...states.keys()];
+  const isNear = (id: NodeId): boolean => states.get(id) === 'running' && links.reaches(node, id);
+  const entrances = path.writesAnywhere ? members.filter(isNear) : [node];
+  if (!entrances.some((id) => hasClients(id, path)))
     return { why: 'clients cut off', text: `writes are blocked: clients are cut off from ${node}` };
   if (findFullDisk(node, faults) !== undefined)
     return { why: 'disk full', text: `writes are refused: the disk of ${node} is full` };
 
-  const members = [...states.keys()];
   const alive = members.filter((id) => id !== node && !['killed', 'stopped'].includes(states.get(id)!));
-  const heard = alive.filter(
-    (id) =>
-      states.get(id) === 'running' &&
-      findFullDisk(id, faults) === undefined &&
-      links.cutBy(node, id).length + links.cutBy(id, node).length === 0,
-  );
+  const heard = alive.filter((id) => isNear(id) && findFullDisk(id, faults) === undefined);
   const reached = heard.filter((id) => path.measureLag(id) < Infinity);
-  const measureRoundTrip = (id: NodeId): number => {
-    const delays = [...links.shapeOf(node, id), ...links.shapeOf(id, node)].map(({ delayMs }) => delayMs);
-    // A lag that acts on the link is among these delays already.
-    return Math.max(
-      path.measureLag(id),
-      delays.reduce((sum, ms) => sum + ms, 0),
-    );
-  };
-  const situation = { node, members, alive, heard, reached, options, replicas, measureRoundTrip };
-  return path.page.findWriteObstacle?.(situation) ?? null;
+  const situation = { node, members, alive, heard, reached, options, replicas, regionOf };
+  return (
+    path.page.findWriteObstacle?.({
+      ...situation,
+      measureRoundTrip: (id) => measureRoundTrip(node, id, path),
+    }) ?? null
+  );
+}
+
+function hasClients(node: NodeId, { clients, links, faults }: WritePath): boolean {
+  return clients.some(
+    (client) =>
+      links.cutBy(client, node).length === 0 &&
+      judgeFlow(faults, { from: client, to: node, direction: 'back' }).state === 'pass',
+  );
+}
+
+/** The time in ms that faults add until `leader` has the confirmation of `peer`. */
+function measureRoundTrip(leader: NodeId, peer: NodeId, path: WritePath): number {
+  const { links, faults, options } = path;
+  let linkMs = 0;
+  for (const { delayMs } of [...links.shapeOf(leader, peer), ...links.shapeOf(peer, leader)])
+    linkMs += delayMs;
+
+  let diskMs = 0;
+  for (const { params } of options['ack'] === 'received' ? [] : faults)
+    if (params.kind === 'disk' && params.trouble === 'slow' && params.node === peer) diskMs = params.slowMs;
+
+  // A lag that acts on the link is among its delays already.
+  return Math.max(path.measureLag(peer), linkMs) + diskMs;
 }
 
 export function findFullDisk(node: NodeId, faults: readonly ActiveFault[]): ActiveFault | undefined {

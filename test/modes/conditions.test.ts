@@ -222,6 +222,7 @@ describe('while only a node that is down has the newest epoch', () => {
 
   test('the status is bad, and advises to start that node', () => {
     expect(alone(node('n1')).health.shards[0]!.findings).toMatchObject([
+      { topic: 'no-writes', next: 'start n2' },
       { level: 'bad', next: 'start n2' },
       { text: 'n2 is killed' },
     ]);

@@ -32,7 +32,7 @@ function describeBlock(kind: string, options: object, { steps = [], replicas = {
     roles: {},
     replicas: Object.fromEntries(running.map((id) => [id, { ...healthy, ...replicas[id] }])),
   };
-  const { page } = requireKind({ engine, mode } as never).descriptor.fields;
+  const { page } = requireKind({ engine, mode }).descriptor.fields;
   const around = { engine, nodes, faults, options, page } as never as Parameters<typeof connectivityOf>[0];
   const found = findBlockedWrites(report as never, { ...around, links: connectivityOf(around) } as never);
   return found && `${found.outage ?? found.level} | ${found.text} -> ${found.next}`;
@@ -42,8 +42,8 @@ const missing = 'synchronous follower missing | writes are blocked: n1 waits for
 const degrading = { sync: '1', 'on-sync-lost': 'degrade', 'sync-timeout': '4s' };
 const stall = 'writes stall for 4s: n1 waits for a synchronous follower -> heal';
 const alone = { steps: ['isolate n1'] };
-const syncRule = (needed: number, connected: readonly string[]) => ({
-  n1: { syncRule: { needed, connected, setting: 'names is x' } },
+const syncRule = (needed: number, connected: readonly string[] | null, more = {}) => ({
+  n1: { syncRule: { needed, connected, setting: 'names is x', ...more } },
 });
 
 test.for<readonly [kind: string, options: object, scene: Scene, expected: string | null]>([
@@ -62,6 +62,45 @@ test.for<readonly [kind: string, options: object, scene: Scene, expected: string
     `${missing} 2 synchronous followers, and has 1 -> resume n3`,
   ],
   ['replab', { sync: 'n3' }, { steps: ['cut n3:n1'] }, `${missing} its synchronous follower n3 -> heal`],
+  [
+    'replab',
+    { sync: 'n2' },
+    { steps: ['kill n3', 'cut n1:n2'] },
+    `${missing} its synchronous follower n2 -> heal`,
+  ],
+  ['replab multi-leader', { detection: 'sync' }, { steps: ['cut n1:n3'] }, null],
+  [
+    'replab multi-leader',
+    { detection: 'sync' },
+    { steps: ['kill n3'] },
+    'leader missing for conflict detection | writes are blocked: with detection sync, n1 waits for n3 -> start n3',
+  ],
+  [
+    'replab',
+    { sync: 'n3' },
+    { steps: ['disk n3 slow 10s'] },
+    `${missing} its synchronous follower n3 -> heal`,
+  ],
+  ['etcd', {}, { steps: ['cut client:n1'] }, null],
+  [
+    'etcd',
+    {},
+    { steps: ['partition client'] },
+    'clients cut off | writes are blocked: clients are cut off from n1 -> heal',
+  ],
+  [
+    'mariadb',
+    {},
+    { steps: ['kill n2', 'kill n3'], replicas: syncRule(1, null) },
+    `${missing} a synchronous follower (names is x) -> start n2,n3`,
+  ],
+  ['mysql', degrading, { ...alone, replicas: syncRule(0, null) }, null],
+  [
+    'postgres',
+    {},
+    { replicas: { ...syncRule(1, ['n2'], { waitsForApply: true }), n2: { isApplyPaused: true } } },
+    `${missing} a synchronous follower (names is x) -> null`,
+  ],
   ['replab', { sync: 'n1' }, { steps: ['kill n3'] }, null],
   [
     'replab',
@@ -122,7 +161,7 @@ test.for<readonly [kind: string, options: object, scene: Scene, expected: string
     'redis',
     { sync: '1' },
     alone,
-    'synchronous follower missing | writes with WAIT are blocked: n1 waits for a synchronous follower -> heal',
+    'too few followers for WAIT | with WAIT, writes are blocked: n1 waits for a synchronous follower -> heal',
   ],
   ['redis', { 'min-replicas': '1' }, alone, null],
   [

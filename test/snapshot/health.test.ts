@@ -159,7 +159,7 @@ describe('findings', () => {
         kind: null,
         node: null,
         text: 'writes are refused: the disk of n1 is full',
-        brief: 'writes are refused',
+        brief: 'writes are refused: disk full',
         next: 'heal f2',
         topic: 'no-writes',
         outage: 'disk full',

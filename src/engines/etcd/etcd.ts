@@ -17,6 +17,7 @@ const descriptor = defineLeaderEngineMode({
   summary: 'the nodes elect a leader with Raft, and a majority has each write',
   unit: 'revision',
   electsSafely: true,
+  forwardsWrites: true,
   operations: ['get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas'],
   options: [
     wordOption('sync', ['majority'], 'etcd acknowledges a write when a majority has it'),

@@ -27,7 +27,7 @@ export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
 
 /** `SHOW MASTER STATUS` waits for the commit that has its GTID and is not visible yet. */
 const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_master_enabled,
-    @@innodb_flush_log_at_trx_commit, @@read_only, @@global.server_id;
+    @@innodb_flush_log_at_trx_commit, @@read_only, @@global.server_id, @@rpl_semi_sync_master_timeout;
   SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS`;
 
 class MariaLeaderControl extends FamilyControl<MariaAdmin> {
@@ -52,7 +52,7 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
 
   protected async probe(): Promise<FamilyProbe> {
     const [variables, counters, channels] = await this.admin.probing().ask(probe);
-    const [stateText, current, isSemiSync, flushLevel, readOnly, serverId] = variables!.rows[0]!;
+    const [stateText, current, isSemiSync, flushLevel, readOnly, serverId, timeoutMs] = variables!.rows[0]!;
     const counter = (name: string): unknown =>
       counters!.rows.find(([counterName]) => counterName === `Rpl_semi_sync_master_${name}`)?.[1];
     const [channel] = this.admin.toChannels(channels!);
@@ -84,6 +84,11 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
       channel,
       isReadOnly: !isOff(readOnly),
       hasFallenBack: Number(isSemiSync) === 1 && counter('status') === 'OFF',
+      semiSync: {
+        followers: Number(isSemiSync),
+        timeoutMs: Number(timeoutMs),
+        clients: Number(counter('clients') ?? 0),
+      },
       pending: Number(counter('wait_sessions') ?? 0),
       flushLevel,
     };

@@ -14,7 +14,7 @@ import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import { createUnknownTail, type DroppedTail } from '../../model/dropped-rows.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
-import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import type { ServerStatus, SyncRuleView } from '../../replication/single-leader/servers/status.ts';
 import { readSettings } from '../../replication/single-leader/settings.ts';
 import type { MysqlSuspectRead } from '../../wire/mysql/reads/repeatable.ts';
 import type { Repeated } from '../../wire/reads/read.ts';
@@ -40,6 +40,8 @@ export interface FamilyProbe {
   readonly isReadOnly: boolean;
   /** Semi-synchronous replication is on, and has fallen back. */
   readonly hasFallenBack: boolean;
+  /** `followers` is 0 if semi-synchronous replication is off. `clients`: the followers that are connected for it. */
+  readonly semiSync: { readonly followers: number; readonly timeoutMs: number; readonly clients: number };
   /** The commits that wait for a follower. */
   readonly pending: number;
   /** The value of `innodb_flush_log_at_trx_commit`. */
@@ -107,6 +109,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
     const leads = this.node.isAttached ? !probe.isReadOnly && !isCopying(probe.channel) : this.leads;
     const status = {
       ...buildStatus(probe, leads),
+      syncRule: readSyncRule(probe, this.node.isAttached),
       ...(this.node.isAttached && { reusesBranches: true as const }),
     };
 
@@ -261,6 +264,17 @@ function isCopying(channel: Channel | undefined): boolean {
   return channel !== undefined && (channel.isReceiving || channel.isApplying);
 }
 
+/** A timeout of an hour or more is how operators say "wait for ever". An attached server may have replicas that replab does not know. */
+function readSyncRule({ semiSync }: FamilyProbe, isAttached: boolean): SyncRuleView {
+  const { followers, timeoutMs, clients } = semiSync;
+  return {
+    needed: followers,
+    connected: isAttached ? Array.from({ length: clients }, (_, i) => `replica ${i + 1}`) : null,
+    setting: 'semi-synchronous replication is on',
+    ...(timeoutMs < 3_600_000 && { timeoutMs }),
+  };
+}
+
 function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
   const { log, channel } = probe;
   const halt = channel?.halt ?? null;
@@ -282,6 +296,7 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
     ...(isPurged && channel.source !== null && { logGoneAt: channel.source }),
     copy: null,
     degraded: leads && probe.hasFallenBack,
+    refusal: probe.isReadOnly ? { why: 'read-only leader', clause: 'has read_only on' } : undefined,
     // The binary log then has commits that InnoDB has only in its memory.
     losesAtKill: Number(probe.flushLevel) === 0,
     digest: null,

@@ -26,19 +26,27 @@ export interface MysqlProbe extends FamilyProbe {
 }
 
 const semiSync = 'Rpl_semi_sync_source_';
-const counterNames = [`${semiSync}status`, `${semiSync}wait_sessions`, ...loginCounters];
+const counterNames = [
+  `${semiSync}status`,
+  `${semiSync}wait_sessions`,
+  `${semiSync}clients`,
+  ...loginCounters,
+];
 
 /** The user's own server may lack the semi-sync plugin. A SELECT of its variable would fail then, and SHOW does not. */
 const probe = `SHOW REPLICA STATUS;
   SELECT @@gtid_executed, @@server_uuid, @@read_only, @@innodb_flush_log_at_trx_commit;
   SHOW GLOBAL STATUS WHERE variable_name IN ('${counterNames.join("', '")}');
-  SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_enabled'`;
+  SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_%'`;
 
 export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
   const [channels, variables, counters, waits] = await admin.probing().ask(probe);
   const [executedText, ownUuid, readOnly, flushLevel] = variables!.rows[0]!;
   const counter = (name: string): unknown =>
     counters!.rows.find(([counterName]) => counterName === name)?.[1];
+  const setting = (name: string): unknown =>
+    waits!.rows.find(([settingName]) => settingName === `rpl_semi_sync_source_${name}`)?.[1];
+  const isSemiSync = setting('enabled') === 'ON';
   const [listed] = admin.toChannels(channels!);
   const channel = listed?.halt ? { ...listed, halt: await explainHalt(admin, listed) } : listed;
 
@@ -67,7 +75,12 @@ export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
     gtid: formatGtidSet(new Map(ofLeader)) || 'none',
     channel,
     isReadOnly: !isOff(readOnly),
-    hasFallenBack: waits!.rows[0]?.[1] === 'ON' && counter(`${semiSync}status`) === 'OFF',
+    hasFallenBack: isSemiSync && counter(`${semiSync}status`) === 'OFF',
+    semiSync: {
+      followers: isSemiSync ? Number(setting('wait_for_replica_count')) : 0,
+      timeoutMs: Number(setting('timeout') ?? 0),
+      clients: Number(counter(`${semiSync}clients`) ?? 0),
+    },
     pending: Number(counter(`${semiSync}wait_sessions`) ?? 0),
     flushLevel,
     loginState: loginCounters.map(counter).join(),

@@ -54,7 +54,7 @@ import type { Endpoint } from '../../cluster/state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { readPgData } from './stored-data.ts';
-import { countAwaited, type SyncSettings } from './sync-standbys.ts';
+import { countAwaited, type SyncSettings } from './commit-settings.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 type PgError = NonNullable<PgAnswer['error']>;

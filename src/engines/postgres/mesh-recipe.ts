@@ -18,13 +18,11 @@ export const pgMeshRecipe = defineLogicalRecipe<MeshControl>(planMesh, (server) 
   ...server.common,
   skip: (source) => server.skip(source),
   async status() {
-    const { subscriptions, ...state } = await server.read();
-    // The counters need PostgreSQL 18, and `track_commit_timestamp`, without which there is no `dataVersion`.
-    const counters = state.dataVersion === undefined ? null : state.conflicts;
-    const hasHalted = subscriptions.some(({ halt }) => halt !== null && halt.manualFix === undefined);
+    const { subscriptions, commits: _, sent, ...state } = await server.read();
     return {
       ...state,
-      ...(counters !== null && { hasSharedRows: hasHalted || Object.keys(counters).length > 0 }),
+      // From PostgreSQL 18 on, `skippedUpdates` shows the writes that `lastWrites` misses.
+      ...(state.conflicts === null && { sentTransactions: sent }),
       lastWrites: Object.fromEntries(subscriptions.map(({ node, lastWrite }) => [node, lastWrite])),
       skippedUpdates: state.conflicts?.['update_missing'] ?? 0,
       applied: Object.fromEntries(subscriptions.map(({ node, applied }) => [node, applied])),

@@ -13,9 +13,16 @@ export async function findRedisRefusal(
   // INFO has this field only while `min-replicas-to-write` is at least 1.
   if (info.has('min_slaves_good_slaves')) {
     const good = readNumber('min_slaves_good_slaves');
-    const needed = Number((await readSetting('min-replicas-to-write')) ?? 1);
+    const setting = await readSetting('min-replicas-to-write');
+    const needed = Number(setting ?? 1);
     const clause = `needs ${count(needed, 'follower')} for min-replicas-to-write, and has ${good}`;
     if (good < needed) return { why: 'too few followers', clause };
+    if (setting === null && info.has('errorstat_NOREPLICAS'))
+      return {
+        why: 'too few followers',
+        clause: 'has answered NOREPLICAS, and hides its settings',
+        isUncertain: true,
+      };
   }
 
   const usedBytes = readNumber('used_memory') - readNumber('mem_not_counted_for_evict');
@@ -25,7 +32,7 @@ export async function findRedisRefusal(
 
   const cannotSave =
     info.get('rdb_last_bgsave_status') === 'err' &&
-    (await readSetting('stop-writes-on-bgsave-error')) === 'yes' &&
+    (await readSetting('stop-writes-on-bgsave-error')) !== 'no' &&
     (await readSetting('save')) !== '';
   const hasDiskError = cannotSave || info.get('aof_last_write_status') === 'err';
   return hasDiskError ? { why: 'disk error', clause: 'cannot save its data to disk' } : undefined;
@@ -34,6 +41,6 @@ export async function findRedisRefusal(
 /** A `volatile-` policy evicts only keys that expire, which the line of each database counts: `db0:keys=5,expires=2`. */
 function canEvict(info: RedisInfo): boolean {
   const policy = info.get('maxmemory_policy') ?? 'noeviction';
-  if (!policy.startsWith('volatile-')) return policy !== 'noeviction';
-  return info.values().some((value) => /,expires=[1-9]/.test(value));
+  const evictable = policy.startsWith('volatile-') ? /,expires=[1-9]/ : /^keys=[1-9]/;
+  return policy !== 'noeviction' && info.values().some((value) => evictable.test(value));
 }

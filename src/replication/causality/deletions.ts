@@ -25,6 +25,9 @@ type Verdict = (typeof verdicts)[number];
 /** By the key and the id of a tombstone. Only keys with several leaves have entries. */
 export type DeletionVerdicts = ReadonlyMap<string, Verdict>;
 
+/** `DeletionVerdicts` as data for JSON. */
+export type DumpedDeletions = readonly (readonly [tombstone: string, verdict: Verdict])[];
+
 /** The leaves that a key had before a change: their ids with the live ones last, and the number of live ones. */
 interface EarlierLeaves {
   readonly revs: readonly string[];

@@ -33,8 +33,9 @@ export const leaderlessFields: ModeFields = {
       createGauge('Repairs of each node since its start', 'repairs', ['repairs']),
     ],
     // Why a node that reaches only the peers `reached` cannot take all writes; null if it can.
-    findWriteObstacle({ options, members, reached }) {
-      const { n, w, sloppy } = leaderlessSettings(options, members);
+    findWriteObstacle({ options, members, measureRoundTrip, ...situation }) {
+      const { n, w, sloppy, writeTimeoutMs } = leaderlessSettings(options, members);
+      const reached = situation.reached.filter((id) => measureRoundTrip(id) < writeTimeoutMs);
       const unreachable = members.length - 1 - reached.length;
       if (reached.length + 1 < w) return describeMissedQuorum(w, reached.length + 1);
       // In the worst case, all unreachable nodes are replicas of the same key.

@@ -110,7 +110,7 @@ export class StaleReplicas {
         if (!isBusy) judgeCopy(copy, earlier, nowMs);
         if (copy.missing !== null) stale.set(node, (stale.get(node) ?? 0) + copy.missing);
       }
-      for (const node of listUnmatched(replicas, earlier, nowMs)) stale.getOrInsert(node, 0);
+      for (const node of listUnmatched(replicas, earlier, nowMs)) stale.set(node, stale.get(node) ?? 0);
     }
 
     // A new disk whose data are not read yet may have nothing.
@@ -253,7 +253,8 @@ function listUnmatched(
       const isExplained = [a, b].some(({ copy, reported }) => reported === null || copy.missing !== null);
       const { unmatchedSinceMs } = a.copy;
       if (isMatch || isExplained) unmatchedSinceMs.delete(b.node);
-      else if (nowMs - unmatchedSinceMs.getOrInsert(b.node, nowMs) >= maxUnmatchedMs) unmatched.push(a.node);
+      else if (!unmatchedSinceMs.has(b.node)) unmatchedSinceMs.set(b.node, nowMs);
+      else if (nowMs - unmatchedSinceMs.get(b.node)! >= maxUnmatchedMs) unmatched.push(a.node);
     }
   }
   return unmatched;

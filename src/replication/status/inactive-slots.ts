@@ -42,7 +42,6 @@ export function listSlotFindings(
     found.push({
       ...caution,
       node: id,
-      kind: 'inactive-slot',
       text,
       brief: `slot ${largest.name} keeps ${size}`,
     });

@@ -17,6 +17,8 @@ export interface ModePage {
   /** The acknowledged writes that a snapshot calls lost, also those of clients without a history. */
   countLost?(snapshot: object): number;
   createLossFinder?(incarnation: RecordedIncarnation): LossFinder;
+  /** True if followers pass the writes of clients on to their leader. */
+  readonly forwardsWrites?: boolean;
   /** Why a running node cannot get a write acknowledged; null if it can. Absent if a write needs no other node. */
   findWriteObstacle?(situation: WriteSituation): WriteObstacle | null;
 }
@@ -33,6 +35,8 @@ export interface WriteSituation {
   readonly options: ModeOptions;
   /** The last known fields of the replicas; any of them may be missing. */
   readonly replicas: Readonly<Record<NodeId, ShownReplica>>;
+  /** Null in a cluster without regions. */
+  regionOf(node: NodeId): string | null;
   /** The time in ms that faults add to the confirmation of a node in `reached`. */
   measureRoundTrip(node: NodeId): number;
 }
@@ -42,11 +46,13 @@ export interface WriteObstacle {
   readonly why: string;
   /**
    * The effect and, after a colon, its cause: `writes are blocked: n1 waits for a synchronous follower`. Absent if the
-   * obstacle is not certain, or stops only some writes. `status` then does not show it.
+   * obstacle is only predicted, or stops only some writes. `status` then does not show it.
    */
   readonly text?: string;
   /** The cause is in the node itself, so it does not help to start nodes or to heal faults. */
   readonly isInternal?: true;
+  /** replab cannot tell whether it holds. */
+  readonly isUncertain?: true;
   /** Only the clients that ask for a confirmation by followers are blocked, as replab's own are. */
   readonly isOptIn?: true;
   /** Writes stop only after this time. */

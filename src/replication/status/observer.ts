@@ -180,6 +180,9 @@ export function divergedFinding(difference: string): ReportedFinding {
   return { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') };
 }
 
+/** The `outage` of a shard without a leader. */
+export const noLeader = 'no leader';
+
 export function listDown(nodes: readonly Pick<SeenNode, 'id' | 'state'>[]): readonly NodeId[] {
   return nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
 }
@@ -198,7 +201,10 @@ export const ordinaryLagMs = 1000;
 /** Whether the contents of replicas are equal. `behind`: not yet. Waiting does not end `forked` and `diverged`. */
 export type Agreement = 'equal' | 'behind' | 'forked' | 'diverged' | 'unknown';
 
-/** The subjects of findings and notes that screens treat specially. `writes-at-risk`: they may be lost, now or later. */
+/**
+ * The subjects of findings and notes that screens treat specially. `writes-at-risk`: they may be lost, now or later. A note
+ * with that topic or with `lost-writes` makes the cluster's level at best `caution`.
+ */
 export const healthTopics = [
   'lost-writes',
   'several-leaders',

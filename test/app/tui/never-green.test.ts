@@ -19,6 +19,7 @@ const setups: readonly Setup[] = [
   { mode: 'single-leader', nodes: 3, options: { sync: 'majority', failover: 'quorum' } },
   { mode: 'multi-leader', nodes: 3, options: {} },
   { mode: 'multi-leader', nodes: 3, options: { conflict: 'record' } },
+  { mode: 'multi-leader', nodes: 3, options: { detection: 'sync' } },
   { mode: 'leaderless', nodes: 3, options: {} },
   { mode: 'leaderless', nodes: 3, options: { w: '3' } },
   { mode: 'leaderless', nodes: 3, options: { w: '1', r: '1' } },
@@ -163,10 +164,12 @@ function playSeed(setup: Setup, seed: number): 'green' | 'warning' {
     }
   };
 
+  // Only these options let a fault block writes while a leader runs. A step must then last longer than `outageMs`.
+  const canBlock = ['sync', 'detection'].some((name) => name in setup.options) || setup.options['w'] === '3';
   pass(10, true);
   for (const step of tellStory(watch, rng, setup)) {
     steps.push(step);
-    pass(rng.pick([2, 10, 26]));
+    pass(rng.pick([2, 10, canBlock ? 26 : 14]));
   }
   pass(15);
   return frame[0]!.startsWith(' ●') ? 'green' : 'warning';

@@ -74,15 +74,20 @@ test.for([
   ['acknowledged writes may be gone with a disk', noteLoss({ unseen: ['n2.2'] })],
   ['changes of n2 may be lost', strandedAtNode],
   ['the safety catch may shut n2 down', warnOfCatch()],
-  ['n2 stays out', judgeFollower(at(10, { keptOut: true }))],
 ] as const)('without room, a finding becomes "%s"', ([brief, finding]) => {
   expect(fitFindings([finding], 0, ' ').line).toBe(brief);
   expect(fitFindings([readOld(finding)], 0, ' ').line).toBe(brief);
 });
 
-test('a wording that only earlier releases had gets its short form', () => {
-  const text = 'n1 waits for a majority to confirm its epoch and its members';
-  expect(readOld({ level: 'bad', text }).brief).toBe('n1 waits for a majority');
+test.for([
+  ['n1 waits for a majority', ' to confirm its epoch and its members'],
+  ['n2 stays out', ' with writes that the leader lacks (rejoin is refuse)'],
+] as const)('a finding of an earlier release gets the short form "%s"', ([brief, rest]) => {
+  expect(readOld({ level: 'bad', text: brief + rest }).brief).toBe(brief);
+});
+
+test('the short form of a follower that stays out gives the reason', () => {
+  expect(judgeFollower(at(10, { keptOut: true })).brief).toBe('the log that n2 needs is gone');
 });
 
 test('a finding without a short form is cut, and the others are counted', () => {

@@ -58,7 +58,16 @@ test.for([
   '%s: with %i peers of %j in reach and %j, the obstacle is %s',
   ([mode, peers, members, options, why]) => {
     const reached = members.slice(1, 1 + peers);
-    const situation = { node: 'n1', members, alive: members, reached, heard: reached, options, replicas: {} };
+    const situation = {
+      node: 'n1',
+      members,
+      alive: members,
+      reached,
+      heard: reached,
+      options,
+      replicas: {},
+      measureRoundTrip: () => 0,
+    };
     expect(modes[mode].fields.page.findWriteObstacle!(situation)?.why ?? null).toBe(why);
   },
 );

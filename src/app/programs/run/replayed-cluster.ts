@@ -10,7 +10,7 @@ import {
   type NodeStates,
 } from '../../../model/node-states.ts';
 import { clientEndpoint } from '../../../model/link-endpoint.ts';
-import { regionNames } from '../../../model/regions.ts';
+import { regionNames, regionOf } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { WriteObstacle } from '../../../replication/status/mode-page.ts';
@@ -144,7 +144,9 @@ export class ReplayedCluster {
       faults: this.#faults,
       links: (this.#links ??= connectivityUnder(this.#members, this.#faults, this.#spec.engine)),
       clients: [clientEndpoint],
+      writesAnywhere: false,
       options: this.#options,
+      regionOf: (id) => regionOf(this.#spec.regions, id),
       replicas: { [node]: this.#replica },
       measureLag: (id) => {
         const lag = isHeld ? findLag(this.#faults, id, true) : null;
@@ -153,7 +155,7 @@ export class ReplayedCluster {
       },
     });
     // replab cannot tell whether a user's program asks for confirmations.
-    return obstacle?.isOptIn === true ? null : obstacle;
+    return obstacle?.isOptIn === true || obstacle?.isUncertain === true ? null : obstacle;
   }
 }
 

@@ -21,7 +21,7 @@ import type { DefinitionFacts, CauseFact, RequestFact } from './facts.ts';
 const { refused, unknown } = exitCodes;
 
 /** The node that leads, or one that could. */
-export type LeaderFact = 'writer' | 'candidate' | 'alternative';
+export type LeaderFact = 'writer' | 'candidate' | 'alternative' | 'isRefusing';
 type GapFact = 'position' | 'ahead' | 'aheadPosition';
 
 /** The advice for an operation that was sent to one node only. */
@@ -204,6 +204,7 @@ export const leaderErrors = {
   'no-leader': defineError<CauseFact | RequestFact | LeaderFact>(
     refused,
     (f) => {
+      if (f.isRefusing) return `The leader, ${f.writer}, refuses writes.`;
       if (typeof f.writer === 'string' && f.because) return `Clients cannot reach the leader, ${f.writer}.`;
       return typeof f.shard === 'number' ? `Shard ${f.shard} has no leader.` : 'There is no leader.';
     },

@@ -4,11 +4,13 @@
  * A subscription has *halted* if its worker has failed at a transaction, as on a duplicate key, and has not got past it. The
  * worker retries, because `disable_on_error` is off: that would disable a subscription after a network timeout too.
  */
+import type { ServerView } from '../../../cluster/servers/server.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { InactiveSlot } from '../../../replication/status/inactive-slots.ts';
 import type { PgLine } from '../connection.ts';
 import { inactiveSlotsColumn, parseInactiveSlots } from '../inactive-slots.ts';
 import { unflushedColumn } from '../session-settings.ts';
+import { readCommitSettings, syncColumn, type CommitSettings } from '../commit-settings.ts';
 import { endsInsideRecord, flushWal, parseLsn } from '../wal-point.ts';
 import { ApplyErrors, type ApplyError } from './apply-errors.ts';
 
@@ -35,6 +37,9 @@ export interface LogicalState {
   /** `synchronous_commit` is off somewhere, so a kill may lose commits. */
   readonly losesAtKill: boolean;
   readonly subscriptions: readonly SubscriptionState[];
+  readonly commits: CommitSettings;
+  /** For each subscriber, the transactions that its slot has decoded. DDL and ANALYZE count too. */
+  readonly sent: Readonly<Record<NodeId, number>>;
   readonly inactiveSlots: readonly InactiveSlot[];
   /** The subscribers whose slots on this server are invalidated. */
   readonly lostReaders: readonly NodeId[];
@@ -51,6 +56,8 @@ interface StateRow extends Record<
   readonly version: string | null;
   readonly slots: string | null;
   readonly lost: string | null;
+  readonly sync: string;
+  readonly sent: string | null;
 }
 
 /** `reached` is the publisher's LSN up to which the worker has applied, and `shown` the one up to which reads see that. */
@@ -69,9 +76,12 @@ const selectDataVersion = `case when current_setting('track_commit_timestamp')::
 const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn, pg_current_wal_insert_lsn() as newest,
   (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
   ${unflushedColumn},
+  ${syncColumn},
   ${inactiveSlotsColumn},
   (select string_agg(substring(slot_name from 'n\\d+$'), ',') from pg_replication_slots
     where slot_name ~ '^${slotPrefix}n\\d+$' and wal_status = 'lost') as lost,
+  (select json_object_agg(substring(slot_name from 'n\\d+$'), total_txns) from pg_stat_replication_slots
+    where slot_name ~ '^${slotPrefix}n\\d+$') as sent,
   (select coalesce(json_agg(one order by name), '[]') from (
     select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
       coalesce((select remote_lsn from pg_replication_origin_status where external_id = 'pg_' || oid), '0/0') as origin,
@@ -85,12 +95,14 @@ const schemaError = /^logical replication target relation .* (?:does not exist|i
 const haltingKind = /_exists$|^multiple_unique/;
 
 export class LogicalProbe {
+  readonly #view: ServerView;
   readonly #line: PgLine;
   /** By the OID of the subscription. A position stays true after the worker that reported it has ended. */
   readonly #applied = new Map<string, number>();
   #errors: ApplyErrors | null = null;
 
-  constructor(line: PgLine) {
+  constructor(view: ServerView, line: PgLine) {
+    this.#view = view;
     this.#line = line;
   }
 
@@ -111,6 +123,8 @@ export class LogicalProbe {
       pending: Number(row!.pending),
       losesAtKill: row!.unflushed === 't',
       subscriptions: rows.map((subscription) => this.#describe(subscription, errors?.get(subscription.oid))),
+      commits: readCommitSettings(row!.sync, this.#view),
+      sent: JSON.parse(row!.sent ?? '{}') as LogicalState['sent'],
       inactiveSlots: parseInactiveSlots(row!.slots),
       lostReaders: row!.lost?.split(',') ?? [],
       conflicts: countConflicts(rows),

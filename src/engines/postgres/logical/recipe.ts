@@ -30,7 +30,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
   ...server.common,
   skip: () => server.skip(null),
   async status() {
-    const { written, pending, losesAtKill, keys, subscriptions, inactiveSlots, lostReaders } =
+    const { written, pending, losesAtKill, keys, subscriptions, inactiveSlots, lostReaders, commits } =
       await server.read();
     const asPublisher = { node: null, applied: written, isHeard: false, halt: null };
     const { node: source, applied, isHeard, halt } = subscriptions[0] ?? asPublisher;
@@ -54,6 +54,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
       copy: null,
       degraded: false,
       losesAtKill,
+      ...commits,
       inactiveSlots,
       lostReaders,
       allowsAsyncCommit: true,

@@ -74,7 +74,7 @@ export class LogicalServer {
       new PgLine(buildPgControlEndpoint(view, view.endpoint.database!), 'set synchronous_commit = local');
     this.#plan = plan;
     this.#lines = { probe: open(), digest: open(), steps: open() };
-    this.#probe = new LogicalProbe(this.#lines.probe);
+    this.#probe = new LogicalProbe(view, this.#lines.probe);
   }
 
   async read(): Promise<LogicalState & { readonly keys: number }> {

@@ -94,7 +94,11 @@ export class PhysicalControl implements LeaderControl {
   async status(): Promise<ServerStatus> {
     const { isPaused, ...read } = await this.#probe.read();
     const keys = this.#view.isAttached ? -1 : this.#keys;
-    const status = { ...read, keys, ...(isPaused && (await this.#explainPause(read.applied))) };
+    const status = {
+      ...read,
+      keys,
+      ...(isPaused && { isApplyPaused: true, ...(await this.#explainPause(read.applied)) }),
+    };
     if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
     if (this.#copyReason === undefined) return status;
     // To get its copy, a standby reports no source. The supervisor then calls `follow`, which asks for a restart.

@@ -4,13 +4,13 @@
  * `pg_stat_replication`, freezes in a partition. An *attached* server is the user's own, and is only read.
  */
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { ServerStatus, WriteRefusal } from '../../../replication/single-leader/servers/status.ts';
+import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import type { LogPoint } from '../../../replication/log/log-point.ts';
 import type { ServerView } from '../../../cluster/servers/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
 import { inactiveSlotsColumn, parseInactiveSlots } from '../inactive-slots.ts';
 import { unflushedColumn, withoutRoleLimits } from '../session-settings.ts';
-import { readSyncRule, syncColumn } from '../sync-standbys.ts';
+import { readCommitSettings, syncColumn } from '../commit-settings.ts';
 import {
   endsInsideRecord,
   flushWal,
@@ -38,7 +38,6 @@ interface ProbeRow extends PgPointRow {
   readonly paused: string;
   readonly unflushed: string;
   readonly sync: string;
-  readonly readonly: string;
   readonly slots: string | null;
   /** The transaction snapshot, which changes with each commit. */
   readonly snapshot: string;
@@ -46,11 +45,6 @@ interface ProbeRow extends PgPointRow {
 
 /** PostgreSQL flushes an asynchronous commit within three times `wal_writer_delay`: 600 ms by default. This allows for load. */
 const asyncFlushMs = 3000;
-
-const readOnlyRefusal: WriteRefusal = {
-  why: 'read-only leader',
-  clause: 'has default_transaction_read_only on',
-};
 
 export class PhysicalProbe {
   readonly #view: ServerView;
@@ -93,8 +87,7 @@ export class PhysicalProbe {
       pending: Number(row.pending),
       copy: null,
       degraded: false,
-      syncRule: readSyncRule(row.sync),
-      refusal: row.readonly === 't' ? readOnlyRefusal : undefined,
+      ...readCommitSettings(row.sync, this.#view),
       losesAtKill: leads && row.unflushed === 't',
       allowsAsyncCommit: true,
       ...(leads && this.#mayHaveUnflushedCommit(row, offset) && { isAheadOfLog: true }),
@@ -125,8 +118,6 @@ export class PhysicalProbe {
       ${conninfo} as conninfo,
       ${unflushedColumn},
       ${syncColumn},
-      (select reset_val = 'on' and source = 'configuration file' from pg_settings
-        where name = 'default_transaction_read_only') as readonly,
       ${inactiveSlotsColumn},
       txid_current_snapshot() as snapshot,
       (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,

@@ -3,7 +3,7 @@
  * server has a digest for each peer, over the keys that both store. If all pairs match, the summary is "each key is on 3 of
  * 3 nodes (w 2, r 2), and all of them agree".
  */
-import { Deletions } from '../../causality/deletions.ts';
+import { Deletions, type DumpedDeletions } from '../../causality/deletions.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -55,7 +55,13 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   readonly #losses = new LeaderlessLosses();
   #deletions = new Deletions();
 
-  readonly memory = this.#losses.memory;
+  readonly memory = {
+    dump: (): object => ({ ...this.#losses.memory.dump(), deletions: [...this.#deletions.verdicts] }),
+    load: (dumped: unknown): void => {
+      this.#losses.memory.load(dumped);
+      this.#deletions.merge(new Map((dumped as { readonly deletions?: DumpedDeletions }).deletions));
+    },
+  };
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;

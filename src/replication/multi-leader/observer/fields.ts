@@ -9,6 +9,7 @@ import { multiLeaderOptions } from '../options.ts';
 import { policyIn } from '../settings.ts';
 import { noTraffic } from '../status.ts';
 import type { RegionReplicaReport } from './observer.ts';
+import { findDetectionObstacle } from './write-obstacle.ts';
 import { createGauge } from '../../status/mode-page.ts';
 import { noteIf, type ReplicaSketch } from '../../status/mode-picture.ts';
 
@@ -47,6 +48,7 @@ export const multiLeaderFields: ModeFields = {
       createGauge('Conflicts found so far', 'conflicts', ['conflicts']),
     ],
     isLeading: ({ role }) => role === 'leader',
+    findWriteObstacle: findDetectionObstacle,
   },
   picture: {
     lagUnit: 'change',

@@ -3,6 +3,7 @@
  * has, and returns with an empty disk, all nodes soon have the same data, and yet at least 3 transactions are lost.
  */
 import { count } from '../../../lib/text.ts';
+import { Deletions, type DumpedDeletions } from '../../causality/deletions.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
 import { formatDistance } from '../../status/distance.ts';
 import type { HealthNote, SeenNode } from '../../status/observer.ts';
@@ -12,6 +13,7 @@ import type { MeshStatus } from './status.ts';
 
 /** What `dump` saves. */
 interface RememberedLosses extends RememberedOverwrites {
+  readonly deletions?: DumpedDeletions;
   /** The nodes that have lost a disk. */
   wipedNodes?: readonly NodeId[];
   /** The writes that were lost with wiped disks, in the engine's unit. */
@@ -28,6 +30,7 @@ export class MeshLosses {
    */
   readonly #disks = new Map<NodeId, { readonly disk: DiskId; sole: number }>();
   #overwrites = new Overwrites();
+  #deletions = new Deletions();
   #remembered: RememberedLosses = { wiped: 0, skipped: 0 };
 
   constructor(unit: string) {
@@ -36,6 +39,15 @@ export class MeshLosses {
 
   get overwrites(): Overwrites {
     return this.#overwrites;
+  }
+
+  get deletions(): Deletions {
+    return this.#deletions;
+  }
+
+  /** True while no update can have been overwritten or skipped. */
+  get keepsAllUpdates(): boolean {
+    return this.#overwrites.isRuledOut && this.#remembered.skipped === 0;
   }
 
   /** `soleCopies` has, for each node, how much of its data no other running node has. */
@@ -73,21 +85,23 @@ export class MeshLosses {
         text: `a node has skipped ${count(skipped, 'update')} of a missing row`,
         topic: 'writes-at-risk',
       });
-    return [...notes, ...this.#overwrites.listNotes()];
+    return [...notes, ...this.#overwrites.listNotes(), ...this.#deletions.listNotes()];
   }
 
   dump(): unknown {
-    return { ...this.#remembered, ...this.#overwrites.dump() };
+    return { ...this.#remembered, ...this.#overwrites.dump(), deletions: [...this.#deletions.verdicts] };
   }
 
   load(dumped: unknown): void {
     this.#remembered = dumped as RememberedLosses;
     this.#overwrites = new Overwrites(this.#remembered);
+    this.#deletions.merge(new Map(this.#remembered.deletions));
   }
 
   forget(): void {
     this.#disks.clear();
     this.#overwrites = new Overwrites();
+    this.#deletions = new Deletions();
     this.#remembered = { wiped: 0, skipped: 0 };
   }
 }

@@ -17,7 +17,6 @@ import type {
   ShardReport,
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
-import { Deletions } from '../../causality/deletions.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
 import { LaggingNodes } from '../lagging-nodes.ts';
 import { SoleCopies } from '../sole-copies.ts';
@@ -66,7 +65,6 @@ export class MeshObserver implements Observer<MeshStatus> {
   readonly #copies: SoleCopies<MeshNode>;
   readonly #losses: MeshLosses;
   readonly #lagging: LaggingNodes;
-  #deletions = new Deletions();
   /** Until the first round after a reset, a report can come with the answers of the old disks. */
   #awaitsRound = false;
 
@@ -87,7 +85,7 @@ export class MeshObserver implements Observer<MeshStatus> {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     this.#awaitsRound = false;
     this.#comparisons.note(answers);
-    for (const { status } of answered) this.#deletions.merge(status.held?.deletions);
+    for (const { status } of answered) this.#losses.deletions.merge(status.held?.deletions);
     this.#fingerprints = [fingerprintNodes(answered), ...this.#fingerprints.slice(0, 1)];
   }
 
@@ -99,7 +97,6 @@ export class MeshObserver implements Observer<MeshStatus> {
     this.#fingerprints = [];
     this.#awaitsRound = true;
     this.#losses.forget();
-    this.#deletions = new Deletions();
     this.#copies.forget();
     this.#lagging.forget();
     this.#progress?.forget();
@@ -124,6 +121,7 @@ export class MeshObserver implements Observer<MeshStatus> {
     );
 
     if (this.#rules.keepsRevisions !== true && !this.#awaitsRound) this.#losses.overwrites.note(nodes);
+    const lossNotes = this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies);
     const conflicts = this.#reportConflicts(answered);
     const replicas = Object.fromEntries(
       round.answered.map((node) => [node.id, reportServer(node, round, copies.missingAtLeast)]),
@@ -146,9 +144,8 @@ export class MeshObserver implements Observer<MeshStatus> {
       summary: shard.summary,
       facts: { topology: options['topology']! },
       notes: [
-        ...this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies),
+        ...lossNotes,
         ...copies.notes,
-        ...this.#deletions.listNotes(),
         ...(unreplicated.length === 0 ? [] : [{ text: unreplicatedNote }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
       ],
@@ -163,8 +160,8 @@ export class MeshObserver implements Observer<MeshStatus> {
       if (status.held) found[id] = status.conflicts?.['siblings'] ?? 0;
     }
     if (this.#rules.keepsRevisions === true)
-      return { handling: 'keep', policy: null, found, lostAtLeast: this.#deletions.count('lost') };
-    const lostAtLeast = this.#losses.overwrites.isRuledOut ? 0 : null;
+      return { handling: 'keep', policy: null, found, lostAtLeast: this.#losses.deletions.count('lost') };
+    const lostAtLeast = this.#losses.keepsAllUpdates ? 0 : null;
     return { handling: 'overwrite', policy: null, found, lostAtLeast };
   }
 }

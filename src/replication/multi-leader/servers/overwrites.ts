@@ -7,19 +7,23 @@
  *
  *     level, n1 writes, level, n2 writes, level      n2 had the write of n1, so nothing is lost
  *     level, n1 writes, n2 writes, level             the writes may have been concurrent
- *
- * It also needs a common row. So concurrent writes are harmless as long as both servers report `hasSharedRows: false`.
  */
 import { joinWithAnd } from '../../../lib/text.ts';
 import { compareNodes, type DiskId, type NodeId } from '../../node-id.ts';
 import type { HealthNote, SeenNode } from '../../status/observer.ts';
 import type { MeshStatus } from './status.ts';
 
+/** How far a server's writes had come: `lastWrite` is a position, and `sent` is from `MeshStatus.sentTransactions`. */
+interface Progress {
+  readonly lastWrite: number;
+  readonly sent: number;
+}
+
 /** The part of the observer's memory that `Overwrites` keeps. Older releases have saved only `apart`. */
 export interface RememberedOverwrites {
   /** The nodes that may have overwritten each other's writes. */
   readonly apart?: readonly NodeId[];
-  readonly levelAt?: readonly (readonly [direction: string, lastWrite: number])[];
+  readonly levelAt?: readonly (readonly [direction: string, progress: Progress])[];
 }
 
 interface AnsweredDisk {
@@ -28,13 +32,19 @@ interface AnsweredDisk {
   readonly status: MeshStatus;
 }
 
+/** The replication from one server to another, in one round. */
+interface Direction {
+  readonly name: string;
+  readonly progress: Progress;
+  readonly hasWritten: boolean;
+  /** Also true after a transaction that may have had no effect at the receiver, such as an update of a missing row. */
+  readonly mayHaveWritten: boolean;
+  readonly isCaughtUp: boolean;
+}
+
 export class Overwrites {
-  /** For each origin and receiver: the position of the origin's last write when the two were last level. */
-  readonly #levelAt: Map<string, number>;
-  /** The nodes with which each node may have written concurrently. */
-  readonly #concurrent = new Map<NodeId, Set<NodeId>>();
-  /** The nodes that are not known to have kept to rows of their own. */
-  readonly #sharing = new Set<NodeId>();
+  /** For each origin and receiver: the progress of the origin when the two were last level. */
+  readonly #levelAt: Map<string, Progress>;
   readonly #apart: Set<NodeId>;
 
   constructor({ apart, levelAt }: RememberedOverwrites = {}) {
@@ -47,19 +57,10 @@ export class Overwrites {
   }
 
   note(nodes: readonly SeenNode<MeshStatus>[]): void {
-    const answered: AnsweredDisk[] = [];
-    for (const { id, disk, state, replicas } of nodes) {
-      const status = replicas?.[0];
-      if (status !== undefined) answered.push({ id, disk, status });
-      // A crash resets the counters from which `hasSharedRows` comes.
-      if (status === undefined ? state === 'killed' : status.hasSharedRows !== false) this.#sharing.add(id);
-    }
-
+    const answered = nodes.flatMap(({ id, disk, replicas }) =>
+      replicas === null ? [] : { id, disk, status: replicas[0]! },
+    );
     for (const [i, a] of answered.entries()) for (const b of answered.slice(i + 1)) this.#notePair(a, b);
-
-    // A server reports a shared row up to a second after the write, so all earlier pairs are checked again.
-    for (const id of this.#sharing)
-      for (const other of this.#concurrent.get(id) ?? []) this.#apart.add(id).add(other);
   }
 
   listNotes(): readonly HealthNote[] {
@@ -74,28 +75,31 @@ export class Overwrites {
   }
 
   #notePair(a: AnsweredDisk, b: AnsweredDisk): void {
-    const directions = [readDirection(a, b), readDirection(b, a)];
-    const haveWritten = directions.map(
-      ({ name, lastWrite, lastApplied }) => lastWrite > this.#levelAt.getOrInsert(name, lastApplied),
-    );
-    if (haveWritten.every(Boolean)) {
-      this.#concurrent.getOrInsert(a.id, new Set()).add(b.id);
-      this.#concurrent.getOrInsert(b.id, new Set()).add(a.id);
-    }
+    const directions = [this.#readDirection(a, b), this.#readDirection(b, a)];
+    // An update loses without effect only if a write of the other server has removed its row.
+    const isConcurrent =
+      directions.some(({ hasWritten }) => hasWritten) &&
+      directions.every(({ mayHaveWritten }) => mayHaveWritten);
+    if (isConcurrent) this.#apart.add(a.id).add(b.id);
     if (directions.every(({ isCaughtUp }) => isCaughtUp))
-      for (const { name, lastWrite } of directions) this.#levelAt.set(name, lastWrite);
+      for (const { name, progress } of directions) this.#levelAt.set(name, progress);
   }
-}
 
-/** The replication from one server to another. Where the log also grows without writes, a write shows when it arrives. */
-function readDirection(origin: AnsweredDisk, receiver: AnsweredDisk) {
-  const { written } = origin.status;
-  const applied = receiver.status.applied[origin.id] ?? 0;
-  const arrived = receiver.status.lastWrites?.[origin.id];
-  return {
-    name: `${origin.disk}>${receiver.disk}`,
-    lastWrite: arrived ?? Math.max(written, applied),
-    lastApplied: arrived ?? applied,
-    isCaughtUp: applied >= written,
-  };
+  /** Where the log also grows without writes, a write shows when it arrives. */
+  #readDirection(origin: AnsweredDisk, receiver: AnsweredDisk): Direction {
+    const { written, sentTransactions } = origin.status;
+    const applied = receiver.status.applied[origin.id] ?? 0;
+    const arrived = receiver.status.lastWrites?.[origin.id];
+    const progress = {
+      lastWrite: arrived ?? Math.max(written, applied),
+      sent: sentTransactions?.[receiver.id] ?? 0,
+    };
+
+    const name = `${origin.disk}>${receiver.disk}`;
+    const level = this.#levelAt.get(name) ?? { ...progress, lastWrite: arrived ?? applied };
+    this.#levelAt.set(name, level);
+    const hasWritten = progress.lastWrite > level.lastWrite;
+    const mayHaveWritten = hasWritten || progress.sent > level.sent;
+    return { name, progress, hasWritten, mayHaveWritten, isCaughtUp: applied >= written };
+  }
 }

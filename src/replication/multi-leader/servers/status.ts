@@ -15,8 +15,8 @@ export interface MeshStatus extends ReplicaStatus, SlotStatus {
   readonly applied: Readonly<Record<NodeId, number>>;
   /** Only if `written` also grows without writes: for each other server, the position of its last write that has arrived. */
   readonly lastWrites?: Readonly<Record<NodeId, number>>;
-  /** A change from another server has met a row that a different one wrote last, or no row. Absent if the engine cannot tell. */
-  readonly hasSharedRows?: boolean;
+  /** Only if `lastWrites` can miss a write without effect: for each other server, a count that grows with each such write. */
+  readonly sentTransactions?: Readonly<Record<NodeId, number>>;
   /** The nodes from which it is set up to copy. */
   readonly sources: readonly MeshSource[];
   /** The conflicts that the engine has counted here, by its own name for their kind; null if it counts none. */

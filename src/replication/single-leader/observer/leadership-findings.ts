@@ -8,6 +8,7 @@ import { count, someOf } from '../../../lib/text.ts';
 import { diskOf, type NodeId } from '../../node-id.ts';
 import {
   bringBack,
+  noLeader,
   listDown,
   type ReportedFinding,
   type SeenNode,
@@ -234,7 +235,7 @@ function badFinding(text: string, next: EncodedAdvice | null): ReportedFinding {
 
 export function noLeaderFinding(next: EncodedAdvice | null): ReportedFinding {
   const finding = badFinding('no leader: writes are refused', next);
-  return { ...finding, topic: 'no-leader', brief: 'no leader', outage: 'no leader' };
+  return { ...finding, topic: 'no-leader', brief: 'no leader', outage: noLeader };
 }
 
 const electionKinds = ['election-runs', 'too-few-voters', 'leaders-shot'] as const;
@@ -247,7 +248,7 @@ export function electionFinding(
   next: EncodedAdvice | null,
 ): ReportedFinding {
   const finding = noLeaderFinding(next);
-  return { ...finding, text: `${finding.text}; ${reason}`, kind, reason };
+  return { ...finding, text: `${finding.text}; ${reason}`, brief: finding.text, kind, reason };
 }
 
 /** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */

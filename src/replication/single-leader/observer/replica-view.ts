@@ -42,6 +42,7 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   /** Only for a database server that leads, if it tells them. */
   readonly syncRule?: SyncRuleView;
   readonly refusal?: WriteRefusal;
+  readonly isApplyPaused?: true;
   /** Null while a leader answers, and if the replica is not known to lack anything. Older recordings lack this field. */
   readonly shortfall?: ShortfallView | null;
 }

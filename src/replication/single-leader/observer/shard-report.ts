@@ -200,7 +200,12 @@ function findingsOf(
         encodeAdvice('sql', ['COMMIT']),
       );
     else if (status.keptOut)
-      add('caution', id, describeKeptOut(id, lags.get(id)!.forked), encodeAdvice('set', ['rejoin=keep']));
+      add(
+        'caution',
+        id,
+        describeKeptOut(id, lags.get(id)!.forked),
+        encodeAdvice('set', [lags.get(id)!.forked === false ? 'rejoin=discard' : 'rejoin=keep']),
+      );
     else if (trouble !== null) add('caution', id, trouble, fencingAdvice);
   }
   if (leader !== null && outdated.length === 0) add('good', null, { text: leadsText(leader) });

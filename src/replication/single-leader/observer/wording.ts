@@ -37,7 +37,8 @@ export function describeKeptOut(node: string, isForked: boolean | null): HealthN
   let state = 'stays out';
   if (isForked === true) state = 'stays out with writes that the leader lacks';
   if (isForked === false) state = `${goneLog}, and stays out`;
-  return { text: `${state} (rejoin is refuse)`, brief: `${node} stays out` };
+  const brief = isForked === false ? `the log that ${node} needs is gone` : `${node} stays out`;
+  return { text: `${state} (rejoin is refuse)`, brief };
 }
 
 /** `sync`, and the settings of the log and of failover that differ from their defaults. */

@@ -52,13 +52,13 @@ export function findSyncObstacle(
       ? `needs a quorum of ${needed.count + 1} nodes, and has ${confirming.length + 1}`
       : describeSyncWait(needed.count, confirming.length, named);
   const goesOn = onSyncLost === 'degrade' || (onSyncLost === 'handover' && hasEnough);
-  return goesOn
-    ? {
-        why,
-        text: `writes stall for ${formatDuration(syncTimeoutMs)}: ${node} ${cause}`,
-        forMs: syncTimeoutMs,
-      }
-    : { why, text: `writes are blocked: ${node} ${cause}` };
+  return describeSyncObstacle(why, `${node} ${cause}`, goesOn ? syncTimeoutMs : undefined);
+}
+
+/** `forMs`: after this time, the leader goes on without the followers that it has waited for. */
+export function describeSyncObstacle(why: string, cause: string, forMs: number | undefined): WriteObstacle {
+  if (forMs === undefined) return { why, text: `writes are blocked: ${cause}` };
+  return { why, text: `writes stall for ${formatDuration(forMs)}: ${cause}`, forMs };
 }
 
 /** As a clause without the leader's name. */

@@ -24,6 +24,20 @@ const branchShape = objectShape({
   isRewritten: { kind: 'scalar', type: 'boolean', isOptional: true },
 });
 
+const syncRuleShape = objectShape({
+  needed: scalar('number'),
+  connected: scalar('string'),
+  setting: scalar('string'),
+  timeoutMs: { kind: 'scalar', type: 'number', isOptional: true },
+  waitsForApply: { kind: 'scalar', type: 'boolean', isOptional: true },
+});
+
+const refusalShape = objectShape({
+  why: scalar('string'),
+  clause: scalar('string'),
+  isUncertain: { kind: 'scalar', type: 'boolean', isOptional: true },
+});
+
 /** `electsSafely`: the engine's elections keep every acknowledged write. `syncChoice`: only some clients wait for followers. */
 export function createServerFields(
   unit: string,
@@ -31,10 +45,12 @@ export function createServerFields(
   {
     electsSafely = false,
     syncChoice,
+    forwardsWrites = false,
     formatPosition = String,
   }: {
     readonly electsSafely?: boolean;
     readonly syncChoice?: SyncChoice | undefined;
+    readonly forwardsWrites?: boolean;
     readonly formatPosition?: (offset: number) => string;
   } = {},
 ): ModeFields {
@@ -43,6 +59,7 @@ export function createServerFields(
     page: {
       ...createLeaderPage(pluralOf(unit)),
       createLossFinder: createServerLossFinder,
+      forwardsWrites,
       findWriteObstacle: (situation) => findServerObstacle(situation, syncChoice),
     },
     picture: {
@@ -60,15 +77,9 @@ export function createServerFields(
       ),
       { name: 'errant', shape: scalar('string') },
       { name: 'losesAtKill', shape: scalar('boolean') },
-      {
-        name: 'syncRule',
-        shape: objectShape({
-          needed: scalar('number'),
-          connected: scalar('string'),
-          setting: scalar('string'),
-        }),
-      },
-      { name: 'refusal', shape: objectShape({ why: scalar('string'), clause: scalar('string') }) },
+      { name: 'syncRule', shape: syncRuleShape },
+      { name: 'refusal', shape: refusalShape },
+      { name: 'isApplyPaused', shape: scalar('boolean') },
     ],
     // With a logical log, no command can make a follower take over.
     recount: (snapshot) =>

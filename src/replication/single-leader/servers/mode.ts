@@ -19,6 +19,8 @@ export interface LeaderEngineFacts extends Partial<
   readonly formatPosition?: (offset: number) => string;
   /** True if the engine's elections keep every acknowledged write, as those of Raft do. */
   readonly electsSafely?: true;
+  /** True if a follower passes the writes of clients on to its leader. */
+  readonly forwardsWrites?: true;
   /** Absent if `sync` holds for all clients. */
   readonly syncChoice?: SyncChoice;
 }
@@ -30,6 +32,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     unit,
     electsSafely = false,
     syncChoice,
+    forwardsWrites = false,
     formatPosition = String,
     ...descriptorFields
   } = facts;
@@ -45,7 +48,12 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     keepsOrder: true,
     hasShards: false,
     leaderPer: 'shard',
-    fields: createServerFields(unit, facts.options, { electsSafely, syncChoice, formatPosition }),
+    fields: createServerFields(unit, facts.options, {
+      electsSafely,
+      syncChoice,
+      forwardsWrites,
+      formatPosition,
+    }),
     findOptionsMistake: () => null,
     observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),
     chooseReference: (answered) =>

@@ -177,6 +177,7 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   noteOrderlyEnd(node: NodeId): void {
     this.#killDoubts.noteOrderlyEnd(node);
+    this.#unseenWrites.noteOrderlyEnd(node);
   }
 
   isMoving(): boolean {

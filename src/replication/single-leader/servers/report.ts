@@ -10,6 +10,7 @@ import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../lo
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import {
   differAt,
+  listDown,
   noDifference,
   type Agreement,
   type ReportedFinding,
@@ -202,6 +203,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     degraded: status.degraded,
     ...(status.losesAtKill === true && { losesAtKill: true }),
     ...(errant !== undefined && { errant }),
+    ...(status.isApplyPaused === true && { isApplyPaused: true }),
     ...(status.leads && status.syncRule !== undefined && { syncRule: status.syncRule }),
     ...(status.leads && status.refusal !== undefined && { refusal: status.refusal }),
   };
@@ -398,7 +400,7 @@ function describeVacancy(
   { nodes, answered, options }: SeenServers,
   promote: EncodedAdvice | null,
 ): ReportedFinding {
-  const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
+  const down = listDown(nodes);
   const start = down.length === 0 ? null : encodeAdvice('start', [down]);
   const { failover } = options;
   if (failover === undefined || promote === null) return noLeaderFinding(start);
@@ -446,7 +448,10 @@ function findTrouble(
   if (isLogGone(status, leading)) return caution(goneLog);
   if (status.degraded) return caution(degradedSync);
   if (status.foreignSource !== undefined)
-    return caution(`is a follower of ${status.foreignSource}, which is outside the cluster`);
+    return caution({
+      text: `is a follower of ${status.foreignSource}, which is outside the cluster`,
+      brief: `${id} follows an outside server`,
+    });
 
   // The rest concerns a follower's link to its leader.
   if (leading.length === 0 || status.leads) return null;

@@ -6,8 +6,15 @@ import type { SlotStatus } from '../../status/inactive-slots.ts';
 /** The followers for which a commit waits, by the settings of the server itself. */
 export interface SyncRuleView {
   readonly needed: number;
-  /** The server's names for the followers that count and are connected. A node of replab's own clusters has its id. */
-  readonly connected: readonly string[];
+  /**
+   * The server's names for the followers that count and are connected. A node of replab's own clusters has its id. Null: each
+   * node that replicates from it counts.
+   */
+  readonly connected: readonly string[] | null;
+  /** A commit goes on without its followers after this time. */
+  readonly timeoutMs?: number;
+  /** A follower confirms a commit only once it has applied it. */
+  readonly waitsForApply?: true;
   /** The setting and its value, as a clause. */
   readonly setting: string;
 }
@@ -17,6 +24,8 @@ export interface WriteRefusal {
   readonly why: string;
   /** The same as a clause without the node's name. */
   readonly clause: string;
+  /** The server hides a setting that would tell. */
+  readonly isUncertain?: true;
 }
 
 /** The status of one database server, from a direct probe. */
@@ -61,6 +70,8 @@ export interface ServerStatus extends ReplicaStatus, SlotStatus {
   readonly degraded: boolean;
   /** Only for a server that can tell for which followers its commits wait. */
   readonly syncRule?: SyncRuleView;
+  /** It receives its leader's log, and applies none of it. */
+  readonly isApplyPaused?: boolean;
   /** Why the server rejects every write while it leads. */
   readonly refusal?: WriteRefusal | undefined;
   /** Under its settings, a kill can take its last commits, and its offset after a start does not show that. */

@@ -9,20 +9,22 @@
 import type { SeenEvent } from '../../events/event.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { HealthNote } from '../../status/observer.ts';
-import { KillDoubts } from './kill-doubts.ts';
+import { KillDoubts, type DumpedKillDoubts } from './kill-doubts.ts';
 import type { ServerStatus } from './status.ts';
 
 export interface DumpedUnseenWrites {
   readonly writable: readonly NodeId[];
   readonly crashed: readonly NodeId[];
+  readonly kills: DumpedKillDoubts;
 }
 
 export class UnseenWrites {
-  readonly #kills = new KillDoubts();
+  readonly #kills: KillDoubts;
   readonly #writable: Set<NodeId>;
   readonly #crashed: Set<NodeId>;
 
   constructor(dumped?: DumpedUnseenWrites) {
+    this.#kills = new KillDoubts(dumped?.kills);
     this.#writable = new Set(dumped?.writable);
     this.#crashed = new Set(dumped?.crashed);
   }
@@ -44,6 +46,10 @@ export class UnseenWrites {
 
   noteEvent(event: SeenEvent): void {
     this.#kills.noteEvent(event);
+  }
+
+  noteOrderlyEnd(node: NodeId): void {
+    this.#kills.noteOrderlyEnd(node);
   }
 
   listNotes(): readonly HealthNote[] {
@@ -69,6 +75,6 @@ export class UnseenWrites {
   }
 
   dump(): DumpedUnseenWrites {
-    return { writable: [...this.#writable], crashed: [...this.#crashed] };
+    return { writable: [...this.#writable], crashed: [...this.#crashed], kills: this.#kills.dump() };
   }
 }

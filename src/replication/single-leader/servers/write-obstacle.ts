@@ -7,7 +7,12 @@
  */
 import type { WriteObstacle, WriteSituation } from '../../status/mode-page.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
-import { describeSyncWait, findSyncObstacle, syncFollowerMissing } from '../observer/write-obstacle.ts';
+import {
+  describeSyncObstacle,
+  describeSyncWait,
+  findSyncObstacle,
+  syncFollowerMissing,
+} from '../observer/write-obstacle.ts';
 import { readSettings } from '../settings.ts';
 
 /** A client can ask to wait for followers (`WAIT` of Redis), or not to wait (`synchronous_commit` of PostgreSQL). */
@@ -17,21 +22,30 @@ export function findServerObstacle(
   situation: WriteSituation,
   syncChoice: SyncChoice | undefined,
 ): WriteObstacle | null {
-  const { node, members, reached, replicas } = situation;
-  const { refusal, syncRule } = (replicas[node] ?? {}) as Partial<LogReplicaReport>;
-  if (refusal != null)
-    return { why: refusal.why, text: `writes are refused: ${node} ${refusal.clause}`, isInternal: true };
+  const { node, reached, replicas } = situation;
+  const { refusal, syncRule, degraded } = (replicas[node] ?? {}) as Partial<LogReplicaReport>;
+  if (refusal != null) {
+    const { why, clause, isUncertain } = refusal;
+    const text = `writes ${isUncertain ? 'may be' : 'are'} refused: ${node} ${clause}`;
+    return { why, text, isInternal: true, ...(isUncertain && { isUncertain }) };
+  }
 
-  const confirming = reached.filter((id) => replicas[id] === undefined || replicas[id]['leader'] === node);
+  const confirming = reached.filter((id) => {
+    const { leader = node, isApplyPaused } = (replicas[id] ?? {}) as Partial<LogReplicaReport>;
+    return leader === node && !(isApplyPaused === true && syncRule?.waitsForApply === true);
+  });
   const byOptions = findSyncObstacle(situation, confirming);
   if (syncChoice === 'opt-in') return predictRefusal(situation) ?? (byOptions && limitToOptIn(byOptions));
-  if (syncRule == null) return byOptions;
+  if (syncRule == null || degraded === true) return byOptions;
 
   // A leader still lists a follower for a while after their link is cut.
-  const connected = syncRule.connected.filter((name) => !members.includes(name) || reached.includes(name));
-  if (connected.length >= syncRule.needed) return null;
-  const cause = `${node} ${describeSyncWait(syncRule.needed, connected.length)} (${syncRule.setting})`;
-  return byOptions ?? { why: syncFollowerMissing, text: `writes are blocked: ${cause}`, isInternal: true };
+  const { needed, connected, timeoutMs, setting } = syncRule;
+  const isLeft = (name: string): boolean => !situation.members.includes(name) || confirming.includes(name);
+  const left = connected?.filter(isLeft) ?? confirming;
+  if (left.length >= needed) return null;
+  if (byOptions !== null && byOptions.forMs === timeoutMs) return byOptions;
+  const cause = `${node} ${describeSyncWait(needed, left.length)} (${setting})`;
+  return describeSyncObstacle(syncFollowerMissing, cause, timeoutMs);
 }
 
 /**
@@ -45,6 +59,6 @@ function predictRefusal({ options, alive, heard }: WriteSituation): WriteObstacl
   return { why: 'too few followers', afterMs };
 }
 
-function limitToOptIn(obstacle: WriteObstacle): WriteObstacle {
-  return { ...obstacle, text: obstacle.text!.replace('writes', 'writes with WAIT'), isOptIn: true };
+function limitToOptIn({ text }: WriteObstacle): WriteObstacle {
+  return { why: 'too few followers for WAIT', text: `with WAIT, ${text}`, isOptIn: true };
 }

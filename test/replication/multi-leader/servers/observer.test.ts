@@ -137,10 +137,13 @@ test.for([
   expect(countOverwrites(rounds)).toBe(lost);
 });
 
-test('a log that grows without writes, and writes to different rows, lose nothing', () => {
+test('where the log grows without writes, the writes that arrive or were sent count', () => {
   const rounds = '11/11 22/22 22/22';
   expect(countOverwrites(rounds, (round) => ({ lastWrites: { n1: round, n2: 1 } }))).toBe(0);
-  expect(countOverwrites(rounds, () => ({ hasSharedRows: false }))).toBe(0);
-  // The counters of a server come late.
-  expect(countOverwrites(rounds, (round) => ({ hasSharedRows: round === 2 }))).toBeNull();
+  // n2 updates a row that n1 deletes, so its write has no effect at n1.
+  const sendsAt = (round: number) => ({ sentTransactions: { n1: round, n2: round } });
+  expect(
+    countOverwrites(rounds, (round) => ({ lastWrites: { n1: round, n2: 1 }, ...sendsAt(round) })),
+  ).toBeNull();
+  expect(countOverwrites(rounds, (round) => ({ lastWrites: { n1: 1, n2: 1 }, ...sendsAt(round) }))).toBe(0);
 });

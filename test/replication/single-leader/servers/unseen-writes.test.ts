@@ -40,3 +40,16 @@ test("a crash is harmless while only replab's own clients can have written", () 
   unseen.noteAnswer('n1', primary as ServerStatus, () => false);
   expect(unseen.listNotes()).toEqual([]);
 });
+
+test.for([
+  ['a crash is remembered', false, true],
+  ['an orderly end is no crash', true, false],
+] as const)('after `down --keep`, %s', ([, isOrderly, hasCrashed]) => {
+  const before = new UnseenWrites();
+  before.noteAnswer('n1', primary as ServerStatus, () => true);
+  if (isOrderly) before.noteOrderlyEnd('n1');
+  else before.noteEvent({ name: 'killed', node: 'n1', fields: {} } as SeenEvent);
+  const after = new UnseenWrites(before.dump());
+  after.noteAnswer('n1', primary as ServerStatus, () => true);
+  expect(after.hasCrashedLeader).toBe(hasCrashed);
+});
