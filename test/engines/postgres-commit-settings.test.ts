@@ -29,3 +29,16 @@ test.for([
     expect(refusal !== undefined).toBe(refuses);
   },
 );
+
+test("the name of an attached standby is not taken for a node's id", () => {
+  const { syncRule } = read({ names: 'n2', standbys: [{ name: 'n2', counts: true }] }, true);
+  expect(syncRule!.connected).toEqual(['standby n2']);
+});
+
+test('a read-only database may still have a role that writes', () => {
+  const readOnlyDefaults = [
+    { database: null, role: 'writer', isOn: false },
+    { database: 'shop', role: null, isOn: true },
+  ];
+  expect(read({ readOnlyDefaults }, true).refusal).toMatchObject({ isUncertain: true });
+});

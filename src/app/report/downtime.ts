@@ -45,14 +45,15 @@ function listSeenStops({ snapshots, events, endMs }: Past, shard: number): reado
   const resets = events.filter(({ name }) => name === 'reset');
   const causes = events.filter(mayStopWrites);
   const stops: Stop[] = [];
-  let isResetting = false;
+  let isPlanned = false;
   for (const [i, { tMs, phase, health }] of snapshots.entries()) {
     const isNew = (event: ClusterEvent): boolean =>
       event.tMs > (snapshots[i - 1]?.tMs ?? 0) && event.tMs <= tMs;
     const why = health.shards[shard]?.findings.find(({ outage }) => outage !== undefined)?.outage;
-    // A reset stops and starts the nodes on purpose. It is over when they take writes again.
-    isResetting = why !== undefined && (isResetting || resets.some(isNew));
-    if (why === undefined || isResetting || phase !== 'ready') continue;
+    // A reset stops the nodes on purpose, as does the saving of a baseline, whose event comes at its end.
+    const isSaving = (): boolean => events.find((event) => event.tMs > tMs)?.name === 'baseline-saved';
+    isPlanned = why !== undefined && (isPlanned || resets.some(isNew) || isSaving());
+    if (why === undefined || isPlanned || phase !== 'ready') continue;
 
     const last = stops.at(-1);
     const goesOn = last?.why === why && last.toMs === tMs;

@@ -51,14 +51,19 @@ export function readCommitSettings(column: string, view: ServerView): CommitSett
   const listed = sync.names.toLowerCase().match(/"[^"]*"|[^\s,()]+/g) ?? [];
   const isListed = (name: string): boolean =>
     listed.some((word) => ['*', name.toLowerCase()].includes(word.replaceAll('"', '')));
+  const connected = sync.standbys.filter(({ name, counts }) => counts ?? isListed(name));
   const syncRule = {
     needed: countAwaited(sync),
-    connected: sync.standbys.filter(({ name, counts }) => counts ?? isListed(name)).map(({ name }) => name),
+    // replab has numbered attached servers itself, so the standby `n2` need not be its node n2.
+    connected: connected.map(({ name }) => (view.isAttached ? `standby ${name}` : name)),
     setting: `synchronous_standby_names is '${sync.names}'`,
     ...(sync.level === 'remote_apply' && { waitsForApply: true as const }),
   };
+  if (!isReadOnly(sync, view)) return { syncRule };
+
   const refusal = { why: 'read-only leader', clause: 'has default_transaction_read_only on' };
-  return isReadOnly(sync, view) ? { syncRule, refusal } : { syncRule };
+  const hasWritableRole = sync.readOnlyDefaults.some(({ role, isOn }) => role !== null && !isOn);
+  return { syncRule, refusal: hasWritableRole ? { ...refusal, isUncertain: true } : refusal };
 }
 
 /** The role with which a server is attached is often read-only on purpose, and says nothing about the application's. */

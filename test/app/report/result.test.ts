@@ -418,3 +418,9 @@ test.for<readonly [events: readonly Happened[], seen: ReturnType<typeof seeOutag
   const { result } = await tell('single-leader', [], events, [], seen);
   expect(result.text).toBe(`The cluster could acknowledge no write ${text}`);
 });
+
+test('the pause in which a baseline is saved is no downtime', async () => {
+  const seen = seeOutages([1000, 'no node running'], [1600, 'no leader'], [1700]);
+  const { result } = await tell('single-leader', [], [first, [1500, null, 'baseline-saved']], [], seen);
+  expect(result.tone).toBe('plain');
+});
