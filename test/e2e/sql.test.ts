@@ -161,3 +161,10 @@ test('the rows that a write returns do not carry unpublished data to a follower'
   );
   expect(await ok('log', 'n2', '--json')).not.toMatch(/tulip|password/);
 });
+
+test('a file with one invalid word of 9 MB is refused, and its outcome is known', async () => {
+  const { run } = await cluster('--nodes', '1');
+  const { exit, stderr } = await run(['sql', '--file', '-'], { input: 'a'.repeat(9e6) });
+  expect(exit).toBe(8);
+  expect(stderr).toContain('syntax error');
+});

@@ -180,7 +180,12 @@ async function loadFile(
       requireRunning(wanted);
       return targetIn(snapshot, wanted, endpointIn(cluster, region))?.address;
     },
-    refuse: (location) => new ReplabError('partly-done', { ...facts, ...location }),
+    // If the only statement is refused, no earlier one can stay in effect.
+    refuse: (location, isOfLine) =>
+      new ReplabError(isOfLine && file.statementCount === 1 ? 'sql-error' : 'partly-done', {
+        ...facts,
+        ...location,
+      }),
   });
   const { statementCount } = file;
   const loaded = { changed, warnings: [...new Set([...earlier, ...warnings])] };
