@@ -166,5 +166,5 @@ test('a file with one invalid word of 9 MB is refused, and its outcome is known'
   const { run } = await cluster('--nodes', '1');
   const { exit, stderr } = await run(['sql', '--file', '-'], { input: 'a'.repeat(9e6) });
   expect(exit).toBe(8);
-  expect(stderr).toContain('syntax error');
+  expect(stderr).toContain('No statement of the request has changed anything');
 });

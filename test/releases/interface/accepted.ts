@@ -62,6 +62,10 @@ export const accepted: readonly Accepted[] = [
     why: 'Shard 0 could be the healthy one, and lose writes. The changelog has the step.',
   },
   {
+    difference: /^library: .*\.topic: can now be 'no-writes'$/,
+    why: 'It is the topic of the new finding that writes are blocked, for which the changelog has the step.',
+  },
+  {
     difference: /^library: .*\.(code|why): can now be 'init-changed'$/,
     why: 'It is the code of a new refusal, for which the changelog has the step.',
   },
