@@ -83,7 +83,7 @@ test.for<
   ],
   [
     'bad',
-    'n1 leads the old epoch 1@n1, but n3 has reached 2@n2; n3 has entries that the leader lacks',
+    'n1 leads the old epoch 1@n1, but n3 has reached 2@n2; n3 has entries that the leader lacks; 4 writes are lost that may have been acknowledged',
     withN3(
       statusOf([
         [e1, 5],

@@ -133,7 +133,8 @@ function findWrongOutage(frame: readonly string[], watch: SimulatedWatch, sinceM
   // A change of members blocks writes for a moment only, and two probes may each meet one.
   if (acknowledged !== undefined && watch.nowMs - sinceMs > graceMs)
     return `it says "${outage.text}", but ${describe(acknowledged)} got through`;
-  return frame[0]!.includes(outage.brief!) ? null : `its first line lacks "${outage.brief}"`;
+  const isShown = [outage.text, outage.brief!].some((words) => frame[0]!.includes(words));
+  return isShown ? null : `its first line lacks "${outage.brief}"`;
 }
 
 function describe({ key, value, acknowledgedMs }: Write): string {

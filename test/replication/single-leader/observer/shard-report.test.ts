@@ -27,7 +27,7 @@ describe('a node has one finding, and its troubles in single words', () => {
       'forked',
     ],
     [
-      'n2 needs a part of the log that the leader has removed, and stays out (rejoin is refuse) -> set rejoin=keep',
+      'n2 needs a part of the log that the leader has removed, and stays out (rejoin is refuse) -> set rejoin=discard',
       [n1, n2({ keptOut: true }, 2)],
       'kept-out',
     ],
