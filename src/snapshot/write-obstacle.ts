@@ -40,8 +40,10 @@ export function findObstacleAt(node: NodeId, path: WritePath): WriteObstacle | n
     return { why: 'disk full', text: `writes are refused: the disk of ${node} is full` };
 
   const alive = members.filter((id) => id !== node && !['killed', 'stopped'].includes(states.get(id)!));
-  const heard = alive.filter((id) => isNear(id) && findFullDisk(id, faults) === undefined);
-  const reached = heard.filter((id) => path.measureLag(id) < Infinity);
+  const heard = alive.filter(isNear);
+  const reached = heard.filter(
+    (id) => findFullDisk(id, faults) === undefined && path.measureLag(id) < Infinity,
+  );
   const situation = { node, members, alive, heard, reached, options, replicas, regionOf };
   return (
     path.page.findWriteObstacle?.({
@@ -63,14 +65,14 @@ function hasClients(node: NodeId, { clients, links, faults }: WritePath): boolea
 function measureRoundTrip(leader: NodeId, peer: NodeId, path: WritePath): number {
   const { links, faults, options } = path;
   let linkMs = 0;
-  for (const { delayMs } of [...links.shapeOf(leader, peer), ...links.shapeOf(peer, leader)])
-    linkMs += delayMs;
+  for (const { delayMs, only } of [...links.shapeOf(leader, peer), ...links.shapeOf(peer, leader)])
+    if (only === null) linkMs += delayMs;
 
   let diskMs = 0;
   for (const { params } of options['ack'] === 'received' ? [] : faults)
     if (params.kind === 'disk' && params.trouble === 'slow' && params.node === peer) diskMs = params.slowMs;
 
-  // A lag that acts on the link is among its delays already.
+  // On a real engine, a lag that acts on the link is among its delays already.
   return Math.max(path.measureLag(peer), linkMs) + diskMs;
 }
 

@@ -101,6 +101,8 @@ test.for<readonly [kind: string, options: object, scene: Scene, expected: string
     { replicas: { ...syncRule(1, ['n2'], { waitsForApply: true }), n2: { isApplyPaused: true } } },
     `${missing} a synchronous follower (names is x) -> null`,
   ],
+  ['replab', { sync: 'n3' }, { steps: ['link n1:n3 --delay 1m --class heartbeat'] }, null],
+  ['replab multi-leader', { detection: 'sync' }, { steps: ['disk n3 full'] }, null],
   ['replab', { sync: 'n1' }, { steps: ['kill n3'] }, null],
   [
     'replab',

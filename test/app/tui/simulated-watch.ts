@@ -71,7 +71,9 @@ export class SimulatedWatch {
     for (const earlier of this.writes.filter((one) => one.key === key)) {
       // A leaderless write first reads a quorum, and replaces what it finds. That read may wait until a cut has healed.
       const { mode, options } = this.#setup;
-      const readsFirst = mode === 'leaderless' && options['versions'] !== 'lww';
+      // With `detection=sync`, a write waits likewise, and is made only after its node has all others of the key.
+      const readsFirst =
+        (mode === 'leaderless' && options['versions'] !== 'lww') || options['detection'] === 'sync';
       // A node with a full disk forwards the write to one that may know more.
       const isForwarded = mode === 'leaderless' && this.cluster.world.node(node).conditions.diskFull;
       if (readsFirst || isForwarded || this.has(node, earlier)) earlier.successors.push(write.value);

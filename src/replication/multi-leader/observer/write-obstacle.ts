@@ -2,25 +2,21 @@
  * With `detection=sync`, a leader makes no write before the leaders of all other regions have agreed. So one region that is
  * down, cut off or offline stops the writes everywhere: "writes are blocked: with detection sync, n1 waits for n3".
  */
-import { parseDuration } from '../../../lib/duration.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { WriteObstacle, WriteSituation } from '../../status/mode-page.ts';
 
 export function findDetectionObstacle(situation: WriteSituation): WriteObstacle | null {
-  const { node, members, reached, replicas, options } = situation;
+  const { node, members, heard, replicas, options } = situation;
   if (options['detection'] !== 'sync') return null;
 
   const regionOf = (id: NodeId): string => situation.regionOf(id) ?? id;
   const offline = new Set(options['offline']?.split(','));
   const isOnline = (id: NodeId): boolean => !offline.has(id) && !offline.has(regionOf(id));
-  const timeoutMs = parseDuration(options['write-timeout'] ?? '') ?? Infinity;
+  // To agree, a leader stores nothing, so it can do that also while it lags or its disk is full.
   const canAgree = (id: NodeId): boolean =>
-    isOnline(node) &&
-    isOnline(id) &&
-    replicas[id]?.['role'] !== 'follower' &&
-    situation.measureRoundTrip(id) < timeoutMs;
-  const agreeing = new Set([node, ...reached.filter(canAgree)].map(regionOf));
+    isOnline(node) && isOnline(id) && replicas[id]?.['role'] !== 'follower';
+  const agreeing = new Set([node, ...heard.filter(canAgree)].map(regionOf));
   const missing = [...new Set(members.map(regionOf)).difference(agreeing)];
   if (missing.length === 0) return null;
 
