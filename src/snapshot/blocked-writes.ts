@@ -32,15 +32,16 @@ export function findBlockedWrites(report: ShardReport, around: WriteSurroundings
   const obstacles: WriteObstacle[] = [];
   for (const writer of writers) {
     const obstacle = findObstacleAt(writer, path);
-    if (obstacle === null || obstacle.text === undefined) return null;
+    if (obstacle?.notice === undefined) return null;
     obstacles.push(obstacle);
   }
 
-  const { why, text, forMs, isInternal, isUncertain } = obstacles[0]!;
+  const { why, notice, forMs, isInternal, isUncertain } = obstacles[0]!;
   const leader = writers[0]!;
   const next = isInternal === true ? null : chooseRemedy(leader, around, path);
-  const [effect] = text!.split(':');
-  const finding = { node: null, text: text!, brief: `${effect}: ${why}`, topic: 'no-writes', next } as const;
+  const { effect, cause } = notice!;
+  const text = `${effect}: ${cause}`;
+  const finding = { node: null, text, brief: `${effect}: ${why}`, topic: 'no-writes', next } as const;
   // A leader that gives up on its followers after a timeout blocks nothing until a write arrives.
   const isIdle = forMs !== undefined && report.replicas[leader]!.pending === 0;
   if (isIdle || isUncertain === true) return { ...finding, level: 'caution', topic: 'writes-at-risk' };

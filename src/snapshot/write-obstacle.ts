@@ -10,7 +10,12 @@ import type { ActiveFault } from '../faults/fault.ts';
 import { judgeFlow } from '../faults/faults.ts';
 import type { ClientEndpoint } from '../model/link-endpoint.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { ModePage, WriteObstacle, WriteSituation } from '../replication/status/mode-page.ts';
+import {
+  describeObstacle,
+  type ModePage,
+  type WriteObstacle,
+  type WriteSituation,
+} from '../replication/status/mode-page.ts';
 import type { NodeState } from '../replication/status/observer.ts';
 
 /** One shard at one moment. */
@@ -35,9 +40,9 @@ export function findObstacleAt(node: NodeId, path: WritePath): WriteObstacle | n
   const isNear = (id: NodeId): boolean => states.get(id) === 'running' && links.reaches(node, id);
   const entrances = path.writesAnywhere ? members.filter(isNear) : [node];
   if (!entrances.some((id) => hasClients(id, path)))
-    return { why: 'clients cut off', text: `writes are blocked: clients are cut off from ${node}` };
+    return describeObstacle('clients cut off', 'blocked', `clients are cut off from ${node}`);
   if (findFullDisk(node, faults) !== undefined)
-    return { why: 'disk full', text: `writes are refused: the disk of ${node} is full` };
+    return describeObstacle('disk full', 'refused', `the disk of ${node} is full`);
 
   const alive = members.filter((id) => id !== node && !['killed', 'stopped'].includes(states.get(id)!));
   const heard = alive.filter(isNear);

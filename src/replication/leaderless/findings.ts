@@ -6,7 +6,7 @@
 import { someOf } from '../../lib/text.ts';
 import { quorumOf, isRegional, unmetIn } from '../requests/levels.ts';
 import type { NodeId } from '../node-id.ts';
-import type { WriteObstacle } from '../status/mode-page.ts';
+import { describeObstacle, type WriteObstacle } from '../status/mode-page.ts';
 import type { HealthNote, ReportedFinding } from '../status/observer.ts';
 import { versionPartitions } from '../store/versions-core.ts';
 import { listSuspected } from './agreement.ts';
@@ -126,8 +126,8 @@ const noWriteQuorum = 'no write quorum';
 
 /** The obstacle of a node that reaches only `reachable` nodes, itself included. It holds before the node suspects any. */
 export function describeMissedQuorum(w: number, reachable: number): WriteObstacle {
-  const text = `writes are blocked: they need a quorum of ${w} nodes, and ${reachable} can be reached`;
-  return { why: noWriteQuorum, text };
+  const cause = `they need a quorum of ${w} nodes, and ${reachable} can be reached`;
+  return describeObstacle(noWriteQuorum, 'blocked', cause);
 }
 
 /** Among the keys that a node refuses, the lowest number of replicas that it can reach. Infinity if it refuses none. */

@@ -45,10 +45,10 @@ export interface WriteObstacle {
   /** A few words, such as `no majority`. */
   readonly why: string;
   /**
-   * The effect and, after a colon, its cause: `writes are blocked: n1 waits for a synchronous follower`. Absent if the
+   * The two clauses of `status`, such as `writes are blocked` and `n1 waits for a synchronous follower`. Absent if the
    * obstacle is only predicted, or stops only some writes. `status` then does not show it.
    */
-  readonly text?: string;
+  readonly notice?: { readonly effect: string; readonly cause: string };
   /** The cause is in the node itself, so it does not help to start nodes or to heal faults. */
   readonly isInternal?: true;
   /** replab cannot tell whether it holds. */
@@ -59,6 +59,15 @@ export interface WriteObstacle {
   readonly afterMs?: number;
   /** Writes go on after this time. */
   readonly forMs?: number;
+}
+
+/** `blocked` writes wait, and may take effect later. `refused` ones fail at once. */
+export function describeObstacle(
+  why: string,
+  writesAre: 'blocked' | 'refused',
+  cause: string,
+): Required<Pick<WriteObstacle, 'why' | 'notice'>> {
+  return { why, notice: { effect: `writes are ${writesAre}`, cause } };
 }
 
 /** A recording between two resets. */

@@ -4,7 +4,7 @@
  */
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { WriteObstacle, WriteSituation } from '../../status/mode-page.ts';
+import { describeObstacle, type WriteObstacle, type WriteSituation } from '../../status/mode-page.ts';
 
 export function findDetectionObstacle(situation: WriteSituation): WriteObstacle | null {
   const { node, members, heard, replicas, options } = situation;
@@ -20,6 +20,6 @@ export function findDetectionObstacle(situation: WriteSituation): WriteObstacle 
   const missing = [...new Set(members.map(regionOf)).difference(agreeing)];
   if (missing.length === 0) return null;
 
-  const text = `writes are blocked: with detection sync, ${node} waits for ${someOf(missing)}`;
-  return { why: 'leader missing for conflict detection', text };
+  const cause = `with detection sync, ${node} waits for ${someOf(missing)}`;
+  return describeObstacle('leader missing for conflict detection', 'blocked', cause);
 }

@@ -6,7 +6,7 @@
  */
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { WriteObstacle, WriteSituation } from '../../status/mode-page.ts';
+import { describeObstacle, type WriteObstacle, type WriteSituation } from '../../status/mode-page.ts';
 import { copiesRequired } from '../ack-rule.ts';
 import { readSettings } from '../settings.ts';
 import type { LogReplicaReport } from './replica-view.ts';
@@ -17,7 +17,7 @@ export const syncFollowerMissing = 'synchronous follower missing';
 export function findLeaderObstacle(situation: WriteSituation): WriteObstacle | null {
   const { node, reached, replicas, options } = situation;
   if (replicas[node]?.['lease'] === false)
-    return { why: 'leader without lease', text: `writes are refused: ${node} has no lease` };
+    return describeObstacle('leader without lease', 'refused', `${node} has no lease`);
 
   // The leader fails a write at its timeout, so a confirmation that comes later is of no use.
   const { writeTimeoutMs } = readSettings(options);
@@ -57,8 +57,8 @@ export function findSyncObstacle(
 
 /** `forMs`: after this time, the leader goes on without the followers that it has waited for. */
 export function describeSyncObstacle(why: string, cause: string, forMs: number | undefined): WriteObstacle {
-  if (forMs === undefined) return { why, text: `writes are blocked: ${cause}` };
-  return { why, text: `writes stall for ${formatDuration(forMs)}: ${cause}`, forMs };
+  if (forMs === undefined) return describeObstacle(why, 'blocked', cause);
+  return { why, notice: { effect: `writes stall for ${formatDuration(forMs)}`, cause }, forMs };
 }
 
 /** As a clause without the leader's name. */

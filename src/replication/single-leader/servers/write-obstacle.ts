@@ -26,8 +26,13 @@ export function findServerObstacle(
   const { refusal, syncRule, degraded } = (replicas[node] ?? {}) as Partial<LogReplicaReport>;
   if (refusal != null) {
     const { why, clause, isUncertain } = refusal;
-    const text = `writes ${isUncertain ? 'may be' : 'are'} refused: ${node} ${clause}`;
-    return { why, text, isInternal: true, ...(isUncertain && { isUncertain }) };
+    const effect = `writes ${isUncertain ? 'may be' : 'are'} refused`;
+    return {
+      why,
+      notice: { effect, cause: `${node} ${clause}` },
+      isInternal: true,
+      ...(isUncertain && { isUncertain }),
+    };
   }
 
   const confirming = reached.filter((id) => {
@@ -50,7 +55,7 @@ export function findServerObstacle(
 
 /**
  * With `min-replicas`, Redis refuses writes once it misses followers. It sees a closed connection at once, and a silent one
- * after the timeout. This has no text for `status`, which shows the server's own `refusal` when that time has come.
+ * after the timeout. This has no notice for `status`, which shows the server's own `refusal` when that time has come.
  */
 function predictRefusal({ options, alive, heard }: WriteSituation): WriteObstacle | null {
   const minReplicas = Number(options['min-replicas'] ?? 0);
@@ -59,6 +64,7 @@ function predictRefusal({ options, alive, heard }: WriteSituation): WriteObstacl
   return { why: 'too few followers', afterMs };
 }
 
-function limitToOptIn({ text }: WriteObstacle): WriteObstacle {
-  return { why: 'too few followers for WAIT', text: `with WAIT, ${text}`, isOptIn: true };
+function limitToOptIn({ notice }: WriteObstacle): WriteObstacle {
+  const effect = `with WAIT, ${notice!.effect}`;
+  return { why: 'too few followers for WAIT', notice: { ...notice!, effect }, isOptIn: true };
 }
