@@ -21,7 +21,9 @@ export function findBlockedWrites(report: ShardReport, around: WriteSurroundings
   const { nodes } = around;
   if (nodes.every(({ state }) => state !== 'running' && state !== 'starting')) {
     const brief = 'no node is running';
-    const note = { text: `${brief}: writes are refused`, brief, topic: 'no-node' } as const;
+    // A paused node keeps its connections, and carries out their writes when it resumes.
+    const effect = nodes.some(({ state }) => state === 'paused') ? 'blocked' : 'refused';
+    const note = { text: `${brief}: writes are ${effect}`, brief, topic: 'no-node' } as const;
     return { ...note, level: 'bad', node: null, outage: 'no node running', next: bringBack(nodes) };
   }
 

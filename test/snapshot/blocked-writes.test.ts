@@ -185,6 +185,12 @@ test.for<readonly [kind: string, options: object, scene: Scene, expected: string
     { steps: ids.map((id) => `kill ${id}`) },
     'no node running | no node is running: writes are refused -> start n1,n2,n3',
   ],
+  [
+    'replab multi-leader',
+    {},
+    { steps: ids.map((id) => `pause ${id}`) },
+    'no node running | no node is running: writes are blocked -> resume n1,n2,n3',
+  ],
 ])('%s with %j and %j: %s', ([kind, options, scene, expected]) => {
   expect(describeBlock(kind, options, scene)).toBe(expected);
 });
