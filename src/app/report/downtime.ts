@@ -7,7 +7,7 @@
 import type { Recording } from '../../cluster/recording/recording.ts';
 import { isFaultStart, type ClusterEvent } from '../../model/event.ts';
 import { endsProcess } from '../../model/node-states.ts';
-import { isOneOf } from '../../replication/events/event.ts';
+import { isNamed, isOneOf } from '../../replication/events/event.ts';
 import { shardsOf } from '../../replication/shard.ts';
 import { noLeader } from '../../replication/status/observer.ts';
 import type { TimeRange } from '../page/page-data.ts';
@@ -43,6 +43,7 @@ export function listDowntime(past: Past, outages: readonly Outage[]): readonly D
 /** A stop begins with the event that caused it, and ends with the first snapshot that does not show it. */
 function listSeenStops({ snapshots, events, endMs }: Past, shard: number): readonly Stop[] {
   const resets = events.filter(({ name }) => name === 'reset');
+  const savings = events.filter(isNamed('baseline-saved'));
   const causes = events.filter(mayStopWrites);
   const stops: Stop[] = [];
   let isPlanned = false;
@@ -51,8 +52,8 @@ function listSeenStops({ snapshots, events, endMs }: Past, shard: number): reado
       event.tMs > (snapshots[i - 1]?.tMs ?? 0) && event.tMs <= tMs;
     const why = health.shards[shard]?.findings.find(({ outage }) => outage !== undefined)?.outage;
     // A reset stops the nodes on purpose, as does the saving of a baseline, whose event comes at its end.
-    const isSaving = (): boolean => events.find((event) => event.tMs > tMs)?.name === 'baseline-saved';
-    isPlanned = why !== undefined && (isPlanned || resets.some(isNew) || isSaving());
+    const isSaving = savings.some((end) => end.tMs - (end.fields.tookMs ?? 0) <= tMs && tMs <= end.tMs);
+    isPlanned = why !== undefined && (isPlanned || resets.some(isNew) || isSaving);
     if (why === undefined || isPlanned || phase !== 'ready') continue;
 
     const last = stops.at(-1);

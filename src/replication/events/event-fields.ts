@@ -55,7 +55,8 @@ export const clusterFields = {
   ready: {},
   'not-caught-up': { reason: 'string' },
   down: { keep: 'boolean?' },
-  'baseline-saved': {},
+  /** `tookMs`: for how long before this event the nodes may have been stopped for it. */
+  'baseline-saved': { tookMs: 'number?' },
   /** A reset `inPlace` restarts no node, and each keeps its role. */
   reset: { baseline: 'boolean?', inPlace: 'boolean?' },
   'address-set': { behaviour: 'string' },

@@ -419,8 +419,23 @@ test.for<readonly [events: readonly Happened[], seen: ReturnType<typeof seeOutag
   expect(result.text).toBe(`The cluster could acknowledge no write ${text}`);
 });
 
-test('the pause in which a baseline is saved is no downtime', async () => {
-  const seen = seeOutages([1000, 'no node running'], [1600, 'no leader'], [1700]);
-  const { result } = await tell('single-leader', [], [first, [1500, null, 'baseline-saved']], [], seen);
-  expect(result.tone).toBe('plain');
+test.for([
+  ['the pause in which a baseline is saved is no downtime', 600, false],
+  ['an outage before the saving of a baseline is downtime', 100, true],
+] as const)('%s', async ([, tookMs, isDown]) => {
+  const seen = seeOutages(
+    [1000, 'no node running'],
+    [1300],
+    [1450, 'no leader'],
+    [1600, 'no leader'],
+    [1700],
+  );
+  const { result } = await tell(
+    'single-leader',
+    [],
+    [first, [1500, null, 'baseline-saved', { tookMs }]],
+    [],
+    seen,
+  );
+  expect(result.text.includes('no write')).toBe(isDown);
 });

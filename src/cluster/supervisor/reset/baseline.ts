@@ -37,6 +37,7 @@ export async function saveBaseline(
   const control = findBaselineControl(first);
 
   progress('saving the baseline');
+  const fromMs = performance.now();
   removeTree(paths.baseline(dir));
   await cluster.keptRows.begin(keepsRows);
   if (control?.exportTo === undefined) await copyDisks(cluster, progress);
@@ -54,7 +55,8 @@ export async function saveBaseline(
       life: record.now.life,
     },
   });
-  return { changed: true, event: events.append(null, 'baseline-saved', {}) };
+  const tookMs = Math.ceil(performance.now() - fromMs);
+  return { changed: true, event: events.append(null, 'baseline-saved', { tookMs }) };
 }
 
 /**
