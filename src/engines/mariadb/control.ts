@@ -28,7 +28,7 @@ export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
 /** `SHOW MASTER STATUS` waits for the commit that has its GTID and is not visible yet. */
 const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_master_enabled,
     @@innodb_flush_log_at_trx_commit, @@read_only, @@global.server_id, @@rpl_semi_sync_master_timeout;
-  SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS`;
+  SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW PROCESSLIST; SHOW MASTER STATUS`;
 
 class MariaLeaderControl extends FamilyControl<MariaAdmin> {
   /** Sessions keep the server id that they began with. They would write on the old branch, so a promotion ends them. */
@@ -51,7 +51,7 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
   }
 
   protected async probe(): Promise<FamilyProbe> {
-    const [variables, counters, channels] = await this.admin.probing().ask(probe);
+    const [variables, counters, channels, sessions] = await this.admin.probing().ask(probe);
     const [stateText, current, isSemiSync, flushLevel, readOnly, serverId, timeoutMs] = variables!.rows[0]!;
     const counter = (name: string): unknown =>
       counters!.rows.find(([counterName]) => counterName === `Rpl_semi_sync_master_${name}`)?.[1];
@@ -83,6 +83,7 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
       gtid: newest === null ? 'none' : formatGtids([newest]),
       channel,
       isReadOnly: !isOff(readOnly),
+      sessions: sessions!.rows,
       hasFallenBack: Number(isSemiSync) === 1 && counter('status') === 'OFF',
       semiSync: {
         followers: Number(isSemiSync),

@@ -38,6 +38,8 @@ export interface FamilyProbe {
   readonly gtid: string;
   readonly channel: Channel | undefined;
   readonly isReadOnly: boolean;
+  /** The rows of SHOW PROCESSLIST. */
+  readonly sessions: readonly (readonly unknown[])[];
   /** Semi-synchronous replication is on, and has fallen back. */
   readonly hasFallenBack: boolean;
   /** `followers` is 0 if semi-synchronous replication is off. `clients`: the followers that are connected for it. */
@@ -275,6 +277,18 @@ function readSyncRule({ semiSync }: FamilyProbe, isAttached: boolean): SyncRuleV
   };
 }
 
+/** Writes have these states under FLUSH TABLES WITH READ LOCK, which backup tools take: the first in MySQL, the second in MariaDB. */
+const globalLockWait = /^Waiting for (?:global read|backup) lock$/;
+
+function findRefusal({ isReadOnly, sessions }: FamilyProbe): ServerStatus['refusal'] {
+  if (isReadOnly) return { why: 'read-only leader', clause: 'has read_only on' };
+  const isLocked = sessions.some(
+    ({ 5: seconds, 6: state }) => Number(seconds) > 0 && globalLockWait.test(String(state)),
+  );
+  const clause = 'has clients that wait for a global lock, such as FLUSH TABLES WITH READ LOCK';
+  return isLocked ? { why: 'global lock', clause, isBlocking: true } : undefined;
+}
+
 function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
   const { log, channel } = probe;
   const halt = channel?.halt ?? null;
@@ -296,7 +310,7 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
     ...(isPurged && channel.source !== null && { logGoneAt: channel.source }),
     copy: null,
     degraded: leads && probe.hasFallenBack,
-    refusal: probe.isReadOnly ? { why: 'read-only leader', clause: 'has read_only on' } : undefined,
+    refusal: findRefusal(probe),
     // The binary log then has commits that InnoDB has only in its memory.
     losesAtKill: Number(probe.flushLevel) === 0,
     digest: null,

@@ -37,10 +37,11 @@ const counterNames = [
 const probe = `SHOW REPLICA STATUS;
   SELECT @@gtid_executed, @@server_uuid, @@read_only, @@innodb_flush_log_at_trx_commit;
   SHOW GLOBAL STATUS WHERE variable_name IN ('${counterNames.join("', '")}');
-  SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_%'`;
+  SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_%';
+  SHOW PROCESSLIST`;
 
 export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
-  const [channels, variables, counters, waits] = await admin.probing().ask(probe);
+  const [channels, variables, counters, waits, sessions] = await admin.probing().ask(probe);
   const [executedText, ownUuid, readOnly, flushLevel] = variables!.rows[0]!;
   const counter = (name: string): unknown =>
     counters!.rows.find(([counterName]) => counterName === name)?.[1];
@@ -75,6 +76,7 @@ export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
     gtid: formatGtidSet(new Map(ofLeader)) || 'none',
     channel,
     isReadOnly: !isOff(readOnly),
+    sessions: sessions!.rows,
     hasFallenBack: isSemiSync && counter(`${semiSync}status`) === 'OFF',
     semiSync: {
       followers: isSemiSync ? Number(setting('wait_for_replica_count')) : 0,

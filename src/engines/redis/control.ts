@@ -24,6 +24,7 @@ import { redisLiveSettings } from './setting-table.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import { exportRedisBaseline } from './baseline.ts';
 import { AofOffsets } from './aof-tail.ts';
+import { WritePause } from './write-pause.ts';
 import { findRedisRefusal } from './write-refusal.ts';
 
 const hourMs = 3_600_000;
@@ -58,6 +59,7 @@ export class RedisControl implements LeaderControl {
   readonly #line: RedisLine;
   /** Digests take long, and `status` must not wait behind them. */
   readonly #slowLine: RedisLine;
+  readonly #writePause: WritePause;
   readonly #sentinel: SentinelControl | null;
   /** Null until `begin`. */
   #started: { readonly dir: string; readonly resyncs: ResyncWatcher } | null = null;
@@ -73,6 +75,7 @@ export class RedisControl implements LeaderControl {
     this.#view = view;
     this.#line = new RedisLine(view.endpoint);
     this.#slowLine = new RedisLine(view.endpoint);
+    this.#writePause = new WritePause(view, this.#line);
     const sentinel = hasSentinel && !view.isAttached ? new SentinelControl(view, this.#line) : null;
     this.#sentinel = sentinel;
     this.elect = sentinel === null ? undefined : (to) => sentinel.elect(to);
@@ -109,7 +112,7 @@ export class RedisControl implements LeaderControl {
       hearsSource,
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,
-      refusal: leads ? await findRedisRefusal(info, (name) => this.#readSetting(name)) : undefined,
+      refusal: leads ? await this.#findRefusal(info) : undefined,
       ...(info.get('slave_read_only') === '0' && { isWritableFollower: true }),
       dataVersion: changeFields.map((name) => info.get(name)).join(),
       digest: null,
@@ -155,6 +158,7 @@ export class RedisControl implements LeaderControl {
   close(): void {
     this.#line.close();
     this.#slowLine.close();
+    this.#writePause.close();
     this.#sentinel?.close();
   }
 
@@ -188,6 +192,12 @@ export class RedisControl implements LeaderControl {
     this.#isHeld = isHeld;
     await this.configure();
     await this.#line.call(isHeld ? ['CLIENT', 'PAUSE', String(hourMs), 'WRITE'] : ['CLIENT', 'UNPAUSE']);
+  }
+
+  /** The pause of a switchover is no fault. */
+  async #findRefusal(info: RedisInfo): Promise<ServerStatus['refusal']> {
+    const refusal = await findRedisRefusal(info, (name) => this.#readSetting(name));
+    return refusal ?? (this.#isHeld ? undefined : await this.#writePause.find(info));
   }
 
   /** Null if the server does not allow CONFIG GET, as hosted ones often do not. */

@@ -35,6 +35,7 @@ const syncRuleShape = objectShape({
 const refusalShape = objectShape({
   why: scalar('string'),
   clause: scalar('string'),
+  isBlocking: { kind: 'scalar', type: 'boolean', isOptional: true },
   isUncertain: { kind: 'scalar', type: 'boolean', isOptional: true },
 });
 

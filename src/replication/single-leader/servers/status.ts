@@ -24,6 +24,8 @@ export interface WriteRefusal {
   readonly why: string;
   /** The same as a clause without the node's name. */
   readonly clause: string;
+  /** Writes do not fail, but wait until the cause has ended. */
+  readonly isBlocking?: true;
   /** The server hides a setting that would tell. */
   readonly isUncertain?: true;
 }
@@ -72,7 +74,7 @@ export interface ServerStatus extends ReplicaStatus, SlotStatus {
   readonly syncRule?: SyncRuleView;
   /** It receives its leader's log, and applies none of it. */
   readonly isApplyPaused?: boolean;
-  /** Why the server rejects every write while it leads. */
+  /** Why the server rejects or holds back every write while it leads. */
   readonly refusal?: WriteRefusal | undefined;
   /** Under its settings, a kill can take its last commits, and its offset after a start does not show that. */
   readonly losesAtKill?: boolean;

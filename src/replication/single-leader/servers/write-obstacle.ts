@@ -25,8 +25,8 @@ export function findServerObstacle(
   const { node, reached, replicas } = situation;
   const { refusal, syncRule, degraded } = (replicas[node] ?? {}) as Partial<LogReplicaReport>;
   if (refusal != null) {
-    const { why, clause, isUncertain } = refusal;
-    const effect = `writes ${isUncertain ? 'may be' : 'are'} refused`;
+    const { why, clause, isBlocking, isUncertain } = refusal;
+    const effect = `writes ${isUncertain ? 'may be' : 'are'} ${isBlocking ? 'blocked' : 'refused'}`;
     return {
       why,
       notice: { effect, cause: `${node} ${clause}` },
