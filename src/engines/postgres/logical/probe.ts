@@ -12,7 +12,7 @@ import { inactiveSlotsColumn, parseInactiveSlots } from '../inactive-slots.ts';
 import { unflushedColumn } from '../session-settings.ts';
 import { readCommitSettings, syncColumn, type CommitSettings } from '../commit-settings.ts';
 import { endsInsideRecord, flushWal, parseLsn } from '../wal-point.ts';
-import { ApplyErrors, type ApplyError } from './apply-errors.ts';
+import { ApplyErrors, type ApplyError } from './apply-log.ts';
 
 export const subscriptionPrefix = 'from_';
 export const slotPrefix = 'to_';
