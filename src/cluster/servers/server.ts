@@ -89,8 +89,9 @@ export interface ServerView {
 export interface ServerNode extends ServerView {
   /** The directory of the disk. It exists, and it is empty for a new disk. */
   readonly dir: string;
-  /** The file to which the output of the server goes. It also has that of earlier starts. */
+  /** The file to which the output of the server goes. Before the offset `logStart`, it has that of earlier starts. */
   readonly logFile: string;
+  readonly logStart: number;
   readonly installation: Installation;
   readonly durability: Durability;
   /** The cluster is new or was reset, and all nodes start together, with empty disks or those of the baseline. */

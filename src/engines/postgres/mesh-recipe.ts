@@ -18,13 +18,10 @@ export const pgMeshRecipe = defineLogicalRecipe<MeshControl>(planMesh, (server) 
   ...server.common,
   skip: (source) => server.skip(source),
   async status() {
-    const { subscriptions, commits: _, sent, ...state } = await server.read();
+    const { subscriptions, commits: _, ...state } = await server.read();
     return {
       ...state,
-      // From PostgreSQL 18 on, `skippedUpdates` shows the writes that `lastWrites` misses.
-      ...(state.conflicts === null && { sentTransactions: sent }),
       lastWrites: Object.fromEntries(subscriptions.map(({ node, lastWrite }) => [node, lastWrite])),
-      skippedUpdates: state.conflicts?.['update_missing'] ?? 0,
       applied: Object.fromEntries(subscriptions.map(({ node, applied }) => [node, applied])),
       sources: subscriptions.map(({ node, isHeard, halt }) => ({
         node,

@@ -146,6 +146,33 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
     expect([exit, stderr]).toEqual([8, expect.stringContaining('version 16 or newer')]);
   });
 
+  for (const { word } of versions.filter(({ major }) => major >= 16))
+    test(`in a mesh of ${word}, ANALYZE is no write, and a skipped update shows at once`, async () => {
+      const replab = await cluster('--engine', word, ...mesh);
+      const { ok, json } = replab;
+      const readNotes = async (): Promise<unknown> => {
+        await ok('wait', 'caught-up', '--timeout', longLimit);
+        return (await json<Snapshot>('status')).health.noteDetails
+          .filter(({ topic }) => topic === 'writes-at-risk')
+          .map(({ text }) => text);
+      };
+      for (const node of ['n1', 'n2']) await ok('sql', createTable, '--at', node);
+      await ok('sql', "insert into t values (1, 'a')", '--at', 'n1');
+      await ok('wait', 'converged', '--timeout', longLimit);
+
+      await ok('isolate', 'n2');
+      await ok('sql', "insert into t values (2, 'b')", '--at', 'n1');
+      await ok('sql', 'analyze t', '--at', 'n2');
+      await ok('heal');
+      expect(await readNotes()).toEqual([]);
+
+      await ok('isolate', 'n2');
+      await ok('sql', 'delete from t where id = 1', '--at', 'n1');
+      await ok('sql', "update t set v = 'c' where id = 1", '--at', 'n2');
+      await ok('heal');
+      expect(await readNotes()).toEqual(['a node has skipped 1 update of a missing row']);
+    });
+
   test.runIf(hasMesh)('in a mesh, updates diverge in silence, and inserts halt', async () => {
     const replab = await cluster('--engine', newest!.word, ...mesh);
     const { ok } = replab;

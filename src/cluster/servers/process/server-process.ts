@@ -75,6 +75,7 @@ export class ServerProcess implements NodeProcess {
   #running: { readonly dir: string; readonly disk: DiskId } | null = null;
   #prober: ServerProber | null = null;
   #serves = false;
+  readonly #logStart: number;
   /** The processes that must be gone before the node counts as ended. */
   readonly #dying: ProcessIdentity[] = [];
 
@@ -83,7 +84,7 @@ export class ServerProcess implements NodeProcess {
     this.#world = world;
 
     const log = openSync(start.logFile, 'a', 0o600);
-    const logStart = fstatSync(log).size;
+    this.#logStart = fstatSync(log).size;
     const [program, ...args] = [...world.user.prefix, '/bin/sh', '-s'];
     const env = buildServerEnv(start.mark);
     this.#child = spawn(program, args, { cwd: '/', env, stdio: ['pipe', log, log] });
@@ -97,7 +98,7 @@ export class ServerProcess implements NodeProcess {
     this.identity = identity;
     this.exited = new Promise((resolve) => {
       this.#child.once('exit', (code, signal) => {
-        const reason = code === 0 || signal === 'SIGKILL' ? null : lastWords(start.logFile, logStart);
+        const reason = code === 0 || signal === 'SIGKILL' ? null : lastWords(start.logFile, this.#logStart);
         void this.#cleanUp(reason ?? `it ended with ${signal ?? `code ${code}`}`).then(() =>
           resolve({ code, signal, reason }),
         );
@@ -175,6 +176,7 @@ export class ServerProcess implements NodeProcess {
       ...world.planStart(id, control),
       dir,
       logFile: this.#start.logFile,
+      logStart: this.#logStart,
       durability,
       signal,
       installation: world.installation,

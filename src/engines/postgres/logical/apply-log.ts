@@ -1,12 +1,12 @@
 /**
- * Finds the last error of each subscription. PostgreSQL has its text, and the LSN for `ALTER SUBSCRIPTION … SKIP`, only in
- * the server's log. These lines give the subscription with the OID 16400 an error at 0/1A2B:
+ * Reads what the apply workers say only in the server's log: the last error of each subscription, with the LSN for
+ * `ALTER SUBSCRIPTION … SKIP`, and the updates that they have skipped. These lines give the subscription with the OID 16400 an error at 0/1A2B:
  *
  *     ERROR:  duplicate key value violates unique constraint "t_pkey"
  *     DETAIL:  Key (id)=(1) already exists.
  *     CONTEXT:  processing remote data for replication origin "pg_16400" during … finished at 0/1A2B
  */
-import { statSync } from 'node:fs';
+import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { parseLsn } from '../wal-point.ts';
 import { followLogFile } from '../../../cluster/servers/process/log-tail.ts';
 
@@ -20,28 +20,33 @@ export interface ApplyError {
 /** The user may choose any `log_line_prefix`. */
 const logLine = /^(?!\t).*?([A-Z]+): {2}(.*)$/;
 const applyContext = /^processing remote data for replication origin "pg_(\d+)" .* finished at (\w+\/\w+)$/;
+/** Before version 18, the message has the level DEBUG1. From then on there is a counter too, but it comes a second late. */
+const skippedUpdate =
+  /^logical replication did not find row to be updated|^conflict detected .*conflict=update_missing$/;
 /** A worker repeats its error twice a second, so older parts of the log do not matter. */
 const maxReadBytes = 256 * 1024;
 const maxDetailChars = 200;
 
-export class ApplyErrors {
+export class ApplyLog {
   readonly #readLines: () => readonly string[];
   readonly #errors = new Map<string, ApplyError>();
+  #skippedUpdates = 0;
   /** The last message, if it is an error. The server writes all lines of a message at once. */
   #lastError: { readonly message: string; detail: string } | null = null;
 
-  /** The file also has the lines of earlier starts, which may belong to other data. */
-  constructor(file: string) {
-    this.#readLines = followLogFile(file, statSync(file).size, maxReadBytes);
+  /** The lines of earlier starts may belong to other data. */
+  constructor({ logFile, logStart }: ServerNode) {
+    this.#readLines = followLogFile(logFile, logStart, maxReadBytes);
   }
 
-  /** The last errors by the OID of the subscription. */
-  read(): ReadonlyMap<string, ApplyError> {
+  /** `errors` has the last one for the OID of each subscription. `skippedUpdates` counts since the server has started. */
+  read(): { readonly errors: ReadonlyMap<string, ApplyError>; readonly skippedUpdates: number } {
     for (const line of this.#readLines()) {
       const [, kind, text = ''] = logLine.exec(line) ?? [];
       // The last line of a longer detail has the rows.
       if (line.startsWith('\t') && this.#lastError !== null) this.#lastError.detail = line.slice(1);
       if (kind === undefined || kind === 'HINT') continue;
+      if (skippedUpdate.test(text)) this.#skippedUpdates += 1;
 
       const error = this.#lastError;
       if (kind === 'DETAIL') {
@@ -57,7 +62,7 @@ export class ApplyErrors {
       this.#lastError =
         kind === 'ERROR' && text !== 'deadlock detected' ? { message: text, detail: '' } : null;
     }
-    return this.#errors;
+    return { errors: this.#errors, skippedUpdates: this.#skippedUpdates };
   }
 }
 

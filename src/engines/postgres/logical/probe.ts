@@ -4,7 +4,7 @@
  * A subscription has *halted* if its worker has failed at a transaction, as on a duplicate key, and has not got past it. The
  * worker retries, because `disable_on_error` is off: that would disable a subscription after a network timeout too.
  */
-import type { ServerView } from '../../../cluster/servers/server.ts';
+import type { ServerNode, ServerView } from '../../../cluster/servers/server.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { InactiveSlot } from '../../../replication/status/inactive-slots.ts';
 import type { PgLine } from '../connection.ts';
@@ -12,7 +12,7 @@ import { inactiveSlotsColumn, parseInactiveSlots } from '../inactive-slots.ts';
 import { unflushedColumn } from '../session-settings.ts';
 import { readCommitSettings, syncColumn, type CommitSettings } from '../commit-settings.ts';
 import { endsInsideRecord, flushWal, parseLsn } from '../wal-point.ts';
-import { ApplyErrors, type ApplyError } from './apply-log.ts';
+import { ApplyLog, type ApplyError } from './apply-log.ts';
 
 export const subscriptionPrefix = 'from_';
 export const slotPrefix = 'to_';
@@ -38,8 +38,8 @@ export interface LogicalState {
   readonly losesAtKill: boolean;
   readonly subscriptions: readonly SubscriptionState[];
   readonly commits: CommitSettings;
-  /** For each subscriber, the transactions that its slot has decoded. DDL and ANALYZE count too. */
-  readonly sent: Readonly<Record<NodeId, number>>;
+  /** The updates of other nodes that found no row here. */
+  readonly skippedUpdates: number;
   readonly inactiveSlots: readonly InactiveSlot[];
   /** The subscribers whose slots on this server are invalidated. */
   readonly lostReaders: readonly NodeId[];
@@ -57,7 +57,6 @@ interface StateRow extends Record<
   readonly slots: string | null;
   readonly lost: string | null;
   readonly sync: string;
-  readonly sent: string | null;
 }
 
 /** `reached` is the publisher's LSN up to which the worker has applied, and `shown` the one up to which reads see that. */
@@ -80,8 +79,6 @@ const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn,
   ${inactiveSlotsColumn},
   (select string_agg(substring(slot_name from 'n\\d+$'), ',') from pg_replication_slots
     where slot_name ~ '^${slotPrefix}n\\d+$' and wal_status = 'lost') as lost,
-  (select json_object_agg(substring(slot_name from 'n\\d+$'), total_txns) from pg_stat_replication_slots
-    where slot_name ~ '^${slotPrefix}n\\d+$') as sent,
   (select coalesce(json_agg(one order by name), '[]') from (
     select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
       coalesce((select remote_lsn from pg_replication_origin_status where external_id = 'pg_' || oid), '0/0') as origin,
@@ -99,15 +96,15 @@ export class LogicalProbe {
   readonly #line: PgLine;
   /** By the OID of the subscription. A position stays true after the worker that reported it has ended. */
   readonly #applied = new Map<string, number>();
-  #errors: ApplyErrors | null = null;
+  #log: ApplyLog | null = null;
 
   constructor(view: ServerView, line: PgLine) {
     this.#view = view;
     this.#line = line;
   }
 
-  watchLog(file: string): void {
-    this.#errors = new ApplyErrors(file);
+  watchLog(node: ServerNode): void {
+    this.#log = new ApplyLog(node);
   }
 
   async read(): Promise<LogicalState> {
@@ -117,14 +114,17 @@ export class LogicalProbe {
       [row] = await this.#line.query<StateRow>(selectState);
     }
     const rows = JSON.parse(row!.subscriptions) as readonly SubscriptionRow[];
-    const errors = this.#errors?.read();
+    // The log is read last, so that it covers all that the positions do.
+    const log = this.#log?.read();
     return {
       written: parseLsn(row!.lsn),
       pending: Number(row!.pending),
       losesAtKill: row!.unflushed === 't',
-      subscriptions: rows.map((subscription) => this.#describe(subscription, errors?.get(subscription.oid))),
+      subscriptions: rows.map((subscription) =>
+        this.#describe(subscription, log?.errors.get(subscription.oid)),
+      ),
       commits: readCommitSettings(row!.sync, this.#view),
-      sent: JSON.parse(row!.sent ?? '{}') as LogicalState['sent'],
+      skippedUpdates: log?.skippedUpdates ?? 0,
       inactiveSlots: parseInactiveSlots(row!.slots),
       lostReaders: row!.lost?.split(',') ?? [],
       conflicts: countConflicts(rows),

@@ -62,6 +62,9 @@ export const publishKeyTable = `do $$ begin perform set_config('search_path', 'p
   perform set_config('search_path', relnamespace::regnamespace::text, true) from pg_class where oid = to_regclass('replab_kv');
   drop table replab_kv; ${pgKeyTable}; alter table replab_kv owner to postgres; end if; end $$`;
 
+/** The apply workers run with the settings of this role, which owns the subscriptions. */
+export const logSkippedUpdates = `alter role ${pgNodeRole} set log_min_messages = debug1`;
+
 /** The statements that prepare new data for logical replication, each on one line. */
 export const logicalSchema: readonly string[] = [
   `create publication ${publicationName} for all tables`,

@@ -16,11 +16,12 @@ import {
 } from '../config.ts';
 import { PgLine, quotePgText } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
+import { readMajorVersion } from '../find-postgres.ts';
 import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
 import { cleanUpPostgres } from '../clean-up.ts';
 import { formatLsn } from '../wal-point.ts';
 import { LogicalProbe, slotPrefix, subscriptionPrefix, type LogicalState } from './probe.ts';
-import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
+import { logicalSchema, logSkippedUpdates, publicationName, publishKeyTable } from './schema.ts';
 import { preparePgCopy } from '../baseline.ts';
 
 /** The role of one server in logical replication. */
@@ -86,7 +87,9 @@ export class LogicalServer {
     return {
       begin: async (node) => {
         this.#started = node;
-        this.#probe.watchLog(node.logFile);
+        this.#probe.watchLog(node);
+        if (this.#plan(node).isMesh && readMajorVersion(node.installation) < 18)
+          await this.#lines.steps.query(logSkippedUpdates);
         await this.#lines.steps.query(publishKeyTable);
       },
       baseline: { prepareCopy: () => preparePgCopy(this.#lines.steps) },

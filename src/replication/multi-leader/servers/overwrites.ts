@@ -13,17 +13,11 @@ import { compareNodes, type DiskId, type NodeId } from '../../node-id.ts';
 import type { HealthNote, SeenNode } from '../../status/observer.ts';
 import type { MeshStatus } from './status.ts';
 
-/** How far a server's writes had come: `lastWrite` is a position, and `sent` is from `MeshStatus.sentTransactions`. */
-interface Progress {
-  readonly lastWrite: number;
-  readonly sent: number;
-}
-
 /** The part of the observer's memory that `Overwrites` keeps. Older releases have saved only `apart`. */
 export interface RememberedOverwrites {
   /** The nodes that may have overwritten each other's writes. */
   readonly apart?: readonly NodeId[];
-  readonly levelAt?: readonly (readonly [direction: string, progress: Progress])[];
+  readonly levelAt?: readonly (readonly [direction: string, lastWrite: number])[];
 }
 
 interface AnsweredDisk {
@@ -35,16 +29,15 @@ interface AnsweredDisk {
 /** The replication from one server to another, in one round. */
 interface Direction {
   readonly name: string;
-  readonly progress: Progress;
+  /** The position of the origin's last write. */
+  readonly lastWrite: number;
   readonly hasWritten: boolean;
-  /** Also true after a transaction that may have had no effect at the receiver, such as an update of a missing row. */
-  readonly mayHaveWritten: boolean;
   readonly isCaughtUp: boolean;
 }
 
 export class Overwrites {
-  /** For each origin and receiver: the progress of the origin when the two were last level. */
-  readonly #levelAt: Map<string, Progress>;
+  /** For each origin and receiver: the last write of the origin when the two were last level. */
+  readonly #levelAt: Map<string, number>;
   readonly #apart: Set<NodeId>;
 
   constructor({ apart, levelAt }: RememberedOverwrites = {}) {
@@ -76,30 +69,21 @@ export class Overwrites {
 
   #notePair(a: AnsweredDisk, b: AnsweredDisk): void {
     const directions = [this.#readDirection(a, b), this.#readDirection(b, a)];
-    // An update loses without effect only if a write of the other server has removed its row.
-    const isConcurrent =
-      directions.some(({ hasWritten }) => hasWritten) &&
-      directions.every(({ mayHaveWritten }) => mayHaveWritten);
-    if (isConcurrent) this.#apart.add(a.id).add(b.id);
+    if (directions.every(({ hasWritten }) => hasWritten)) this.#apart.add(a.id).add(b.id);
     if (directions.every(({ isCaughtUp }) => isCaughtUp))
-      for (const { name, progress } of directions) this.#levelAt.set(name, progress);
+      for (const { name, lastWrite } of directions) this.#levelAt.set(name, lastWrite);
   }
 
   /** Where the log also grows without writes, a write shows when it arrives. */
   #readDirection(origin: AnsweredDisk, receiver: AnsweredDisk): Direction {
-    const { written, sentTransactions } = origin.status;
+    const { written } = origin.status;
     const applied = receiver.status.applied[origin.id] ?? 0;
     const arrived = receiver.status.lastWrites?.[origin.id];
-    const progress = {
-      lastWrite: arrived ?? Math.max(written, applied),
-      sent: sentTransactions?.[receiver.id] ?? 0,
-    };
+    const lastWrite = arrived ?? Math.max(written, applied);
 
     const name = `${origin.disk}>${receiver.disk}`;
-    const level = this.#levelAt.get(name) ?? { ...progress, lastWrite: arrived ?? applied };
+    const level = this.#levelAt.get(name) ?? arrived ?? applied;
     this.#levelAt.set(name, level);
-    const hasWritten = progress.lastWrite > level.lastWrite;
-    const mayHaveWritten = hasWritten || progress.sent > level.sent;
-    return { name, progress, hasWritten, mayHaveWritten, isCaughtUp: applied >= written };
+    return { name, lastWrite, hasWritten: lastWrite > level, isCaughtUp: applied >= written };
   }
 }

@@ -15,13 +15,11 @@ export interface MeshStatus extends ReplicaStatus, SlotStatus {
   readonly applied: Readonly<Record<NodeId, number>>;
   /** Only if `written` also grows without writes: for each other server, the position of its last write that has arrived. */
   readonly lastWrites?: Readonly<Record<NodeId, number>>;
-  /** Only if `lastWrites` can miss a write without effect: for each other server, a count that grows with each such write. */
-  readonly sentTransactions?: Readonly<Record<NodeId, number>>;
   /** The nodes from which it is set up to copy. */
   readonly sources: readonly MeshSource[];
   /** The conflicts that the engine has counted here, by its own name for their kind; null if it counts none. */
   readonly conflicts: Readonly<Record<string, number>> | null;
-  /** The updates of other nodes that it has skipped because their row was missing, if the engine counts them. */
+  /** The updates of other nodes that it has skipped because their row was missing. `lastWrites` does not show these. */
   readonly skippedUpdates?: number;
   /** Changes whenever the data change. If it is given, changes of other fields do not invalidate the digest. */
   readonly dataVersion?: string;

@@ -137,13 +137,8 @@ test.for([
   expect(countOverwrites(rounds)).toBe(lost);
 });
 
-test('where the log grows without writes, the writes that arrive or were sent count', () => {
+test('where the log grows without writes, the writes that arrive count', () => {
   const rounds = '11/11 22/22 22/22';
   expect(countOverwrites(rounds, (round) => ({ lastWrites: { n1: round, n2: 1 } }))).toBe(0);
-  // n2 updates a row that n1 deletes, so its write has no effect at n1.
-  const sendsAt = (round: number) => ({ sentTransactions: { n1: round, n2: round } });
-  expect(
-    countOverwrites(rounds, (round) => ({ lastWrites: { n1: round, n2: 1 }, ...sendsAt(round) })),
-  ).toBeNull();
-  expect(countOverwrites(rounds, (round) => ({ lastWrites: { n1: 1, n2: 1 }, ...sendsAt(round) }))).toBe(0);
+  expect(countOverwrites(rounds, (round) => ({ lastWrites: { n1: round, n2: round } }))).toBeNull();
 });
