@@ -31,7 +31,6 @@ async function expectIndexToDiffer({ ok, say }: Shell): Promise<void> {
   for (const node of ['n1', 'n2'])
     await ok('sql', 'create table u (id int primary key, v int)', '--at', node);
   await ok('wait', 'caught-up');
-  // A write at a subscriber moves no position, so only its next periodic digest includes the table.
   await ok('expect', 'divergence.state = "equal"', '--within', longLimit);
   await ok('diff');
   await ok('sql', 'create unique index only_here on u (v)');
@@ -140,6 +139,34 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
       expect((await say(['failover'])).stderr).toContain('no follower of this engine can become the leader');
     },
   );
+
+  test.skipIf(version < 15)('a write at a subscriber is not green while the leader is busy', async () => {
+    const replab = await cluster('--engine', 'postgres', '--log', 'logical', '--nodes', '2');
+    const { ok, json } = replab;
+    const [leader, subscriber] = [await connectAsApp(replab, 'n1'), await connectAsApp(replab, 'n2')];
+    const isInDoubt = async (): Promise<boolean> =>
+      (await json<Snapshot>('status')).health.summary.includes('n2 may have taken writes as a follower');
+    for (const app of [subscriber, leader]) await app.query(createTable);
+    await leader.query("insert into t values (1, 'a')");
+    await ok('wait', 'converged', '--timeout', longLimit);
+
+    // The data are not compared while a statement that has written runs.
+    const busy = leader
+      .query("do $$ begin insert into t values (2, 'b'); perform pg_sleep(600); end $$")
+      .catch(() => {});
+    await ok('put', 'x', '1');
+    await subscriber.query('analyze t');
+    await subscriber.query('begin; delete from t; rollback');
+    await subscriber.query('begin; delete from t');
+    expect(await isInDoubt()).toBe(false);
+    await subscriber.query('commit');
+    await until('the write to show', isInDoubt);
+
+    await ok('sql', "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'");
+    await busy;
+    await awaitStatus(replab, /diverged/);
+    expect(await isInDoubt()).toBe(false);
+  });
 
   test.skipIf(version >= 16)('a mesh is refused if the version lacks origin = none', async () => {
     const { exit, stderr } = await shell().say(['up', '--engine', 'postgres', ...mesh]);

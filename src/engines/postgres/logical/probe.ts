@@ -53,6 +53,7 @@ interface StateRow extends Record<
   'standby' | 'lsn' | 'newest' | 'pending' | 'unflushed' | 'subscriptions',
   string
 > {
+  readonly role: string | null;
   readonly version: string | null;
   readonly slots: string | null;
   readonly lost: string | null;
@@ -74,6 +75,7 @@ const selectDataVersion = `case when current_setting('track_commit_timestamp')::
 
 const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn, pg_current_wal_insert_lsn() as newest,
   (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
+  current_setting('replab.role', true) as role,
   ${unflushedColumn},
   ${syncColumn},
   ${inactiveSlotsColumn},
@@ -109,7 +111,8 @@ export class LogicalProbe {
 
   async read(): Promise<LogicalState> {
     let [row] = await this.#line.query<StateRow>(selectState);
-    if (endsInsideRecord(row!)) {
+    // No node reads the WAL of a mere subscriber, where the flush would pass for the commit of a client.
+    if (row!.role !== 'subscriber' && endsInsideRecord(row!)) {
       await this.#line.query(flushWal);
       [row] = await this.#line.query<StateRow>(selectState);
     }

@@ -58,6 +58,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
       inactiveSlots,
       lostReaders,
       allowsAsyncCommit: true,
+      localCommit: await server.readLocalCommit(),
       digest: null,
     };
   },

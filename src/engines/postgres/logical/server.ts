@@ -20,6 +20,7 @@ import { readMajorVersion } from '../find-postgres.ts';
 import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
 import { cleanUpPostgres } from '../clean-up.ts';
 import { formatLsn } from '../wal-point.ts';
+import { LocalCommits } from './local-commits.ts';
 import { LogicalProbe, slotPrefix, subscriptionPrefix, type LogicalState } from './probe.ts';
 import { logicalSchema, logSkippedUpdates, publicationName, publishKeyTable } from './schema.ts';
 import { preparePgCopy } from '../baseline.ts';
@@ -67,6 +68,7 @@ export class LogicalServer {
   readonly #plan: Planner;
   readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
   readonly #probe: LogicalProbe;
+  readonly #localCommits: LocalCommits;
   #started: ServerNode | null = null;
   #keys = 0;
 
@@ -76,10 +78,16 @@ export class LogicalServer {
     this.#plan = plan;
     this.#lines = { probe: open(), digest: open(), steps: open() };
     this.#probe = new LogicalProbe(view, this.#lines.probe);
+    this.#localCommits = new LocalCommits(this.#lines.probe);
   }
 
   async read(): Promise<LogicalState & { readonly keys: number }> {
     return { ...(await this.#probe.read()), keys: this.#keys };
+  }
+
+  /** Only a server that merely subscribes has one: see `LocalCommits`. */
+  readLocalCommit(): Promise<string | undefined> {
+    return this.#localCommits.read();
   }
 
   /** The methods that are the same in all modes. */
@@ -117,6 +125,7 @@ export class LogicalServer {
     await reloadPgConfig(this.#lines.steps, writePgConfig(node, plan.settings));
     await this.#fitSubscriptions(node, plan);
     await this.#fitSlots(plan);
+    if (plan.sources.length > 0 && !plan.isMesh) await this.#localCommits.begin();
   }
 
   /** The first call comes before any client, so the slots have every write. */

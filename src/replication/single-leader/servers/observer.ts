@@ -227,6 +227,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       samples: this.#samples,
     };
     const { shard, leaders } = reportServers(seen, this.#comparisons);
+    this.#unseenWrites.noteComparisons(shard.compared ?? {});
     const failovers = this.#failovers.view;
     const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
     return {

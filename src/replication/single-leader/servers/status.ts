@@ -82,6 +82,8 @@ export interface ServerStatus extends ReplicaStatus, SlotStatus {
   readonly allowsAsyncCommit?: true;
   /** It follows, and yet accepts writes of clients, which do not show in its offsets. */
   readonly isWritableFollower?: true;
+  /** For a follower that always accepts such writes: an id that changes whenever a client commits there. */
+  readonly localCommit?: string | undefined;
   /** A server that leads again goes on with its old branch, and a new leader may not begin one. So offsets repeat. */
   readonly reusesBranches?: true;
   /** Why its log can contain an offset and lack the write, as a clause. A takeover by it sets `isRewritten`. */

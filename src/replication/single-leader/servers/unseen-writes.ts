@@ -1,20 +1,23 @@
 /**
- * Remembers the two ways in which a database server can lose a write that no log position shows. Both stay until a reset.
+ * Remembers the ways in which a database server can lose a write that no log position shows. The first two stay until a reset.
  *
  * - A follower takes writes, as Redis does with `replica-read-only no`. Its offset stays the same, digests are compared
  *   only while writes pause, and its next full copy discards the write.
  * - A leader crashes, and leads again. A PostgreSQL session with `synchronous_commit = off` may have got an
  *   acknowledgement for a commit that was only in memory, and no probe can see the settings of a session.
+ * - A client commits at a logical subscriber of PostgreSQL. That may be DDL which the subscriber needs, or a row that the
+ *   leader lacks. The next comparison of their data decides.
  */
 import type { SeenEvent } from '../../events/event.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { HealthNote } from '../../status/observer.ts';
+import type { Comparison, HealthNote } from '../../status/observer.ts';
 import { KillDoubts, type DumpedKillDoubts } from './kill-doubts.ts';
 import type { ServerStatus } from './status.ts';
 
 export interface DumpedUnseenWrites {
   readonly writable: readonly NodeId[];
   readonly crashed: readonly NodeId[];
+  readonly uncompared: readonly NodeId[];
   readonly kills: DumpedKillDoubts;
 }
 
@@ -22,11 +25,15 @@ export class UnseenWrites {
   readonly #kills: KillDoubts;
   readonly #writable: Set<NodeId>;
   readonly #crashed: Set<NodeId>;
+  readonly #lastLocalCommits = new Map<NodeId, string>();
+  /** The followers whose data have not been compared since their last `localCommit`. */
+  readonly #uncompared: Set<NodeId>;
 
   constructor(dumped?: DumpedUnseenWrites) {
     this.#kills = new KillDoubts(dumped?.kills);
     this.#writable = new Set(dumped?.writable);
     this.#crashed = new Set(dumped?.crashed);
+    this.#uncompared = new Set(dumped?.uncompared);
   }
 
   get hasCrashedLeader(): boolean {
@@ -35,13 +42,22 @@ export class UnseenWrites {
 
   /** replab's own clients never choose asynchronous commits, so a crash matters only if there may be others. */
   noteAnswer(node: NodeId, status: ServerStatus, mayHaveOtherClients: () => boolean): void {
-    const { leads, isWritableFollower, allowsAsyncCommit = false } = status;
+    const { leads, isWritableFollower, localCommit, allowsAsyncCommit = false } = status;
     if (isWritableFollower === true) this.#writable.add(node);
+    if (localCommit !== undefined && localCommit !== this.#lastLocalCommits.get(node)) {
+      this.#lastLocalCommits.set(node, localCommit);
+      this.#uncompared.add(node);
+    }
+
     const losesAtKill = leads && (allowsAsyncCommit || status.losesAtKill === true);
     // A node that returns as a follower has been replaced, and the new epoch has a note of its own.
     const hasCrashed = this.#kills.noteAnswer(node, { leads: true, losesAtKill });
     if (hasCrashed && leads && (status.losesAtKill === true || mayHaveOtherClients()))
       this.#crashed.add(node);
+  }
+
+  noteComparisons(compared: Readonly<Record<NodeId, Comparison>>): void {
+    for (const node of this.#uncompared) if (compared[node]?.ageMs === 0) this.#uncompared.delete(node);
   }
 
   noteEvent(event: SeenEvent): void {
@@ -65,6 +81,12 @@ export class UnseenWrites {
           'it was not read-only, and replab cannot count them',
         ),
       ),
+      ...Array.from(this.#uncompared, (node) =>
+        describe(
+          `${node} may have taken writes as a follower`,
+          'a client has committed there, and replab cannot tell before it compares the data at rest',
+        ),
+      ),
       ...Array.from(this.#crashed, (node) =>
         describe(
           `${node} may have lost commits in a crash`,
@@ -75,6 +97,11 @@ export class UnseenWrites {
   }
 
   dump(): DumpedUnseenWrites {
-    return { writable: [...this.#writable], crashed: [...this.#crashed], kills: this.#kills.dump() };
+    return {
+      writable: [...this.#writable],
+      crashed: [...this.#crashed],
+      uncompared: [...this.#uncompared],
+      kills: this.#kills.dump(),
+    };
   }
 }
