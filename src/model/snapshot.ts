@@ -190,7 +190,7 @@ export interface HitView {
 export function describeSilence({ isSilent, busyMs, probeError }: NodeView): string {
   if (isSilent === true) {
     const wholeMs = Math.floor(busyMs / 1000) * 1000;
-    return wholeMs === 0 ? 'has not answered yet' : `has not answered for ${formatDuration(wholeMs)}`;
+    return wholeMs === 0 ? 'is not answering' : `has not answered for ${formatDuration(wholeMs)}`;
   }
   return probeError == null ? 'does not answer' : `gives an error: ${probeError}`;
 }

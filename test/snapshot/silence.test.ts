@@ -15,7 +15,7 @@ function withLeader(n1: NodeSample, faults: readonly FaultView[] = []) {
 
 test.for<readonly [string, NodeSample, string]>([
   ['misses its probe', busy, 'n1 has not answered for 3s'],
-  ['has stalled for under a second', { ...busy, silentSince: 400 }, 'n1 has not answered yet'],
+  ['has stalled for under a second', { ...busy, silentSince: 400 }, 'n1 is not answering'],
   [
     'runs a Redis script',
     { ...busy, hasTimedOut: false, probeError: 'BUSY Redis is busy' },
