@@ -1,5 +1,6 @@
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
 import { listNotes } from '../../model/snapshot.ts';
+import { slotFinding } from '../../replication/status/inactive-slots.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
 import type { TimeRange } from '../page/page-data.ts';
 import { listWitnessed } from './contradictions.ts';
@@ -43,6 +44,14 @@ export function gatherEvidence(
     ),
     divergences: listDivergences(recording),
     silences: spans.filter(({ kind }) => kind === 'silent'),
+    slotWarnings: snapshots.flatMap(({ tMs, health }, i) => {
+      const found = health.shards
+        .flatMap(({ findings }) => findings)
+        .find(({ kind }) => kind === slotFinding);
+      return found === undefined
+        ? []
+        : { fromMs: tMs, toMs: snapshots[i + 1]?.tMs ?? Infinity, text: found.text };
+    }),
     violations: [...judged].flatMap(([index, one]) =>
       listWitnessed(one).map(({ lines, why, isPromised }) => ({
         atMs: histories[index]!.beganMs + (one.byLine.get(lines.at(-1)!)?.startMs ?? 0),

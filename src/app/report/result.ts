@@ -42,6 +42,8 @@ export interface RunEvidence {
   readonly outages: readonly Downtime[];
   readonly divergences: readonly NamedRange[];
   readonly silences: readonly NodeSpan[];
+  /** What `status` said about replication slots, from each snapshot until the next. */
+  readonly slotWarnings: readonly NamedRange[];
   /** The findings of checkers, each at the time of its last operation. */
   readonly violations: readonly {
     readonly atMs: number;
@@ -86,12 +88,14 @@ export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
 function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
   const isNoticed = (findWorstStale(part.operations)?.kind ?? 'plain') !== 'plain';
+  const slot = tellSlot(part);
   const worst = [
     loss,
     tellViolation(part, true),
     tellDivergence(part),
     isNoticed ? stale : null,
     tellOutages(part),
+    slot,
   ];
   // Refusals and stale reads are side effects then, and would hide the loss.
   if (loss !== null) {
@@ -106,7 +110,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   );
   const findings = [
     ...worst,
-    tellDoubts(part) ?? (hadTrouble ? tellSafety(part) : null),
+    tellDoubts(part) ?? (hadTrouble || slot !== null ? tellSafety(part) : null),
     failures ?? tellRestartedLeader(part) ?? tellSplitBrains(part),
     tellSilence(part),
     failures === null ? tellFiredTraps(part) : null,
@@ -133,6 +137,7 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
     outages: whole.outages.filter(overlaps),
     divergences: whole.divergences.filter(overlaps),
     silences: whole.silences.filter(overlaps),
+    slotWarnings: whole.slotWarnings.filter(overlaps),
     violations: whole.violations.filter(({ atMs }) => has(atMs)),
     drops: (whole.drops ?? []).filter(({ atMs }) => has(atMs)),
     firedTraps: whole.firedTraps.filter(({ tMs }) => has(tMs)),
@@ -284,6 +289,11 @@ function tellSilence({ silences }: RunEvidence): News {
     'warn',
     `${longest.node} kept running, but did not answer for ${sayElapsed(longest.toMs - longest.fromMs)}`,
   ];
+}
+
+function tellSlot({ slotWarnings }: RunEvidence): News {
+  const last = slotWarnings.at(-1);
+  return last === undefined ? null : ['warn', `the cluster reported that ${last.text}`];
 }
 
 /** A downtime that never ended is worse news than a longer one that did. */

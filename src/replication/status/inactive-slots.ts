@@ -22,11 +22,14 @@ export interface SlotStatus {
   readonly lostReaders?: readonly NodeId[];
 }
 
+/** The `kind` of these findings. No operation and no event shows them, so a report quotes them. */
+export const slotFinding = 'slot';
+
 export function listSlotFindings(
   servers: readonly { readonly id: NodeId; readonly status: SlotStatus }[],
 ): readonly ReportedFinding[] {
   const found: ReportedFinding[] = [];
-  const caution = { level: 'caution', next: null } as const;
+  const caution = { level: 'caution', next: null, kind: slotFinding } as const;
   for (const { id, status } of servers) {
     for (const reader of status.lostReaders ?? []) {
       const text = `needs a part of the log that ${id} has removed: its slot is invalidated`;

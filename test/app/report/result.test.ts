@@ -4,6 +4,7 @@ import type { RecordedMessage, Recording } from '../../../src/cluster/recording/
 import { leaderlessNotes } from '../../../src/replication/leaderless/message-notes.ts';
 import { parseEpoch } from '../../../src/replication/log/position.ts';
 import { describeConflictLosses } from '../../../src/replication/status/conflict-losses.ts';
+import { listSlotFindings } from '../../../src/replication/status/inactive-slots.ts';
 import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 
@@ -438,4 +439,22 @@ test.for([
     seen,
   );
   expect(result.text.includes('no write')).toBe(isDown);
+});
+
+test('the result names an inactive slot, for the time in which status did', async () => {
+  const snapshots = [0, 20e6, 30e6, 0].map((bytes, i) => {
+    const inactiveSlots = bytes === 0 ? [] : [{ name: 'cdc', bytes }];
+    const findings = listSlotFindings([{ id: 'n1', status: { inactiveSlots } }]).map((one) => ({
+      ...one,
+      text: `n1 ${one.text}`,
+    }));
+    return { ...seeOutages([i * 1000]).snapshots[0], health: { notes: [], shards: [{ findings }] } };
+  });
+  const timeline = await tell('single-leader', [], [first], [], { snapshots });
+  expect(timeline.result).toEqual({
+    tone: 'warn',
+    text: 'The cluster reported that n1 keeps 30.0 MB of WAL for the inactive slot cdc.',
+  });
+  expect(timeline.tell({ fromMs: 1200, toMs: 1500 }).result.text).toContain('20.0 MB');
+  expect(timeline.tell({ fromMs: 3000, toMs: 4000 }).result.tone).toBe('plain');
 });
