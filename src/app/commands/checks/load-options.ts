@@ -86,8 +86,11 @@ type LoadOptions = ValuesOf<typeof loadOptions>;
 
 const defaultForMs = 5000;
 
-/** A plan for a load. If `read` is null, the mode of the cluster decides where clients read. */
-export type AskedLoad = Omit<LoadPlan, 'read'> & { readonly read: string | null };
+/** A plan for a load. If `read` or `reads` is null, the cluster and the workload decide where and how often clients read. */
+export type AskedLoad = Omit<LoadPlan, 'read' | 'reads'> & {
+  readonly read: string | null;
+  readonly reads: number | null;
+};
 
 export function planOf(workload: string, options: LoadOptions, seed: number, endless: boolean): AskedLoad {
   const { clients, pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
@@ -101,7 +104,7 @@ export function planOf(workload: string, options: LoadOptions, seed: number, end
     ...(options['max-history'] !== null && { historyBytes: options['max-history'] }),
     keys,
     seed,
-    reads: options.reads ?? (findMessageWorkload(workload) ?? workloads[workload as WorkloadName]).reads,
+    reads: options.reads,
     read,
     ...((w ?? r) !== null && { levels: { ...(w !== null && { w }), ...(r !== null && { r }) } }),
     ...(options.repair && { repair: true }),
@@ -135,20 +138,32 @@ export async function planFor(
   if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
   const reader = { as: '', turn: 0, sinceWriteMs: null, endpoint: endpointIn(cluster, region), rng };
   readOrder(policy, reader, await snapshotToSelect([read], cluster));
-  if (workload === 'set') refuseScans(asked, cluster);
   // A scan shows one node, so it would miss the elements that belong to others. Only the final reads show such a set.
   const isSpread = workload === 'set' && keyRulesOf(cluster).replicas < cluster.spec.nodes.length;
-  return { ...asked, read, ...(isSpread && { reads: 0 }) };
+  if (workload === 'set') refuseScans(asked, cluster, isSpread);
+  const usualReads = isSpread ? 0 : (messages ?? workloads[workload as WorkloadName]).reads;
+  return { ...asked, read, reads: asked.reads ?? usualReads };
 }
 
 /** The workload `set` reads with a scan, which one node answers from its own copy of one shard. */
-function refuseScans({ reads, levels, guarantee }: AskedLoad, { spec, kind }: ClusterConnection): void {
+function refuseScans(
+  { read, reads, levels, guarantee }: AskedLoad,
+  { spec, kind }: ClusterConnection,
+  isSpread: boolean,
+): void {
   const scans = 'The workload `set` reads with a scan, which covers only one';
   if (spec.shards > 1)
     throw usageError('load', `${scans} shard. In a cluster with several shards, use \`append\`.`);
   if (reads === 0) return;
 
   const advice = 'Use the workload `register`, or `--reads 0%`.';
+  if (isSpread && (reads ?? read) !== null) {
+    const option = reads === null ? '--read' : '--reads';
+    throw usageError(
+      'load',
+      `${scans} node. No node of this cluster has all keys, so it cannot follow ${option}. ${advice}`,
+    );
+  }
   if (levels?.r !== undefined) throw usageError('load', `${scans} node, so it cannot follow --r. ${advice}`);
   // Without a common log, a session keeps its guarantees for each key by itself.
   if (guarantee !== '' && !kind.rules.hasCommonLog)
