@@ -43,3 +43,22 @@ test('without a leader a load is checked against what n, w and r promise, also w
     stderr: expect.stringMatching(/needs the operation `incr`.* register, set, session/),
   });
 });
+
+test('with more nodes than replicas `set` refuses to read, and under last-write-wins a load has the bound of status', async () => {
+  const own = await cluster('--mode', 'leaderless', '--nodes', '3', '--n', '2', '--versions', 'lww');
+  for (const option of ['--reads=50%', '--read=n2'])
+    expect(await own.say(['load', 'set', option])).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining(`cannot follow ${option.split('=')[0]}.`),
+    });
+
+  // No client reads, so none has seen the values of the others that it replaces.
+  const words = ['register', '--reads', '0%', '--keys', '1', '--rate', 'max', '--ops', '20'];
+  const readBound = async () => Number(/at least (\d+) writes are lost/.exec(await own.ok('status'))![1]);
+  const text = await own.ok('load', ...words);
+  const first = await readBound();
+  expect(text).toContain(`lost writes of all clients at least ${first}\n`);
+  expect(text).not.toContain('not known');
+  const second = await own.json('load', ...words);
+  expect(second).toMatchObject({ lostWrites: null, lostInCluster: (await readBound()) - first });
+});

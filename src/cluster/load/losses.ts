@@ -6,6 +6,7 @@
  * The logs at the end of the history show this one, or else the running cluster does (`replab lost`). Without either, the
  * first write is *unchecked*, and the count is null and not 0.
  */
+import { listNotes, type Snapshot } from '../../model/snapshot.ts';
 import type { Finding } from '../../verify/checkers/checker.ts';
 import { logPositionsOf } from '../../verify/checkers/losses/log-positions.ts';
 import type { Subject } from '../../verify/checkers/subject.ts';
@@ -36,6 +37,14 @@ export function countLosses(
   const undecided = outcomes.undecided.filter((line) => !lost.has(line)).length;
   const isKnown = lost.size > 0 || undecided === 0;
   return { lostWrites: isKnown ? lost.size : null, undecidedWrites: undecided, uncheckedWrites: null };
+}
+
+/** How much the lower bound of lost writes in `status` has grown. Two notes can count the same write, so they are not added. */
+export function countClusterLosses(before: Snapshot, after: Snapshot): number | null {
+  const readBound = (snapshot: Snapshot): number =>
+    Math.max(0, ...listNotes(snapshot).map(({ lostAtLeast = 0 }) => lostAtLeast));
+  const growth = readBound(after) - readBound(before);
+  return growth > 0 ? growth : null;
 }
 
 function countByFinding({ verdict, figures }: Finding): LossCounts {

@@ -89,6 +89,8 @@ interface LoadSummary {
   readonly finals: readonly string[];
   /** The reason why the final values may not be final or complete, as a clause; null if the other figures say it. */
   readonly doubt: string | null;
+  /** Without a single leader: a lower bound of the writes of all clients that were lost during the load; null in place of 0. */
+  readonly lostInCluster: number | null;
   readonly history: string;
 }
 
@@ -148,6 +150,7 @@ export function reportOf(measured: Measured): LoadReport {
     nodes: measured.nodes.map((node) => nodeOf(node, recorded)),
     errors: errorsIn(recorded),
     ...found.anomalies,
+    lostInCluster: measured.lostInCluster,
     windows: windowsOf(recorded, tookMs, found.stale),
     finals,
     doubt,

@@ -21,6 +21,7 @@ import { findAnomalies } from './anomalies.ts';
 import { driveWorkload, type DrivenWorkload } from './driven.ts';
 import { HistoryFile } from './history-file.ts';
 import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
+import { countClusterLosses } from './losses.ts';
 import { type Pace, createPace } from './pace.ts';
 import {
   type LoadReport,
@@ -107,6 +108,7 @@ export async function runLoad(
     history.endWithHappened(happened);
     history.flush();
     const outcomes = await loadRules?.findWriteOutcomes?.(cluster, id);
+    const atEnd = cluster.kind.rules.leader === null ? await cluster.freshSnapshot() : null;
 
     const operations = renumber([...done, ...finals.operations]);
     const wholeHistory = { header, operations, keyed: false, logs: finals.logs, happened };
@@ -124,6 +126,7 @@ export async function runLoad(
       nodes: [...new Set([...atStart.nodes.map((node) => node.id), ...finals.logs.map(({ node }) => node)])],
       recorded,
       found,
+      lostInCluster: atEnd && countClusterLosses(atStart, atEnd),
       sessions,
       finals: finals.nodes,
       doubt: finals.doubt,

@@ -11,6 +11,7 @@ const unmeasured: Partial<LoadDocument> = {
   doubt: null,
   undecidedWrites: null,
   uncheckedWrites: null,
+  lostInCluster: null,
   visibleAt: [],
   readsWithSiblings: null,
   siblingsMax: null,

@@ -65,6 +65,7 @@ function reportOn(done: readonly Done[], tookMs: number): LoadReport {
     sessions: { waits: 0, waitedMs: 0, moves: 0, losses: 0 },
     finals: [],
     doubt: null,
+    lostInCluster: null,
     history: 'l1.ndjson',
   });
 }

@@ -109,13 +109,18 @@ function undecidedLine(
 
 /** Empty if the load has no write to lose. */
 function describeLosses(
-  { lostWrites, undecidedWrites, uncheckedWrites, writes }: LoadReport,
+  { lostWrites, undecidedWrites, uncheckedWrites, lostInCluster, writes }: LoadReport,
   style: Style,
 ): readonly string[] {
   const name = 'lost acknowledged writes';
-  if (lostWrites === null) return writes.ok === 0 ? [] : [`${name} ${style.caution('not known')}`];
+  const ofAll =
+    (lostInCluster ?? 0) > (lostWrites ?? 0)
+      ? [`lost writes of all clients ${style.bad(`at least ${lostInCluster}`)}`]
+      : [];
+  if (lostWrites === null)
+    return writes.ok === 0 || ofAll.length > 0 ? ofAll : [`${name} ${style.caution('not known')}`];
   const bound = undecidedWrites || uncheckedWrites ? 'at least ' : '';
-  return [`${name} ${lostWrites > 0 ? style.bad(`${bound}${lostWrites}`) : 0}`];
+  return [`${name} ${lostWrites > 0 ? style.bad(`${bound}${lostWrites}`) : 0}`, ...ofAll];
 }
 
 function anomalyLines(report: LoadReport, style: Style): readonly string[] {
