@@ -36,6 +36,15 @@ const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
   [/key is not provided|permission denied|user name is empty|authentication failed/, 'unsupported'],
 ];
 
+/** The outcome is unknown, because etcd still applies the write that it finds to exceed the quota. */
+const noSpace: DriverOutcome = {
+  type: 'unknown',
+  code: 'turn-failed',
+  detail: 'etcd has the alarm NOSPACE: its database has outgrown quota-backend-bytes',
+  advice:
+    'Free space with `etcdctl compact REVISION` and `etcdctl defrag --cluster`, then run `etcdctl alarm disarm`.',
+};
+
 const lackOfQuorum = /leader|timed out|deadline|cancel|stopped|closing|connection|EOF/;
 
 export const openEtcdDriver: OpenDriver = async (endpoint, signal) => {
@@ -71,6 +80,7 @@ class EtcdDriver implements Driver {
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
 
+      if (error.message.includes('database space exceeded')) return noSpace;
       const detail = `etcd answers "${error.message}"`;
       const code = refusals.find(([pattern]) => pattern.test(error.message))?.[1];
       if (code !== undefined) return { type: 'refused', code, detail };

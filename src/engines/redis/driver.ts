@@ -54,6 +54,15 @@ const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
   [/^(?:OOM|BUSY)\b/, 'overloaded'],
 ];
 
+/** After these errors, Redis rejects each further write until an operator acts. */
+const remedies: readonly (readonly [RegExp, string])[] = [
+  [
+    /^OOM\b/,
+    'Delete keys. Or use `CONFIG SET` in a Redis client to raise `maxmemory`, or to choose a `maxmemory-policy` that evicts.',
+  ],
+  [/^MISCONF\b/, 'Let Redis save its data again: free its disk, or remove the cause that its log names.'],
+];
+
 export const openRedisDriver: OpenDriver = async (endpoint, signal) => {
   const connection = await RedisConnection.open(endpoint, signal);
   return {
@@ -76,7 +85,9 @@ export const openRedisDriver: OpenDriver = async (endpoint, signal) => {
 function refuse(error: unknown): DriverOutcome {
   if (!(error instanceof RedisError)) throw error;
   const code = refusals.find(([pattern]) => pattern.test(error.message))?.[1] ?? 'turn-failed';
-  return { type: 'refused', code, detail: `Redis answers: ${error.message.replace(/\.$/, '')}` };
+  const advice = remedies.find(([pattern]) => pattern.test(error.message))?.[1];
+  const detail = `Redis answers: ${error.message.replace(/\.$/, '')}`;
+  return { type: 'refused', code, detail, ...(advice !== undefined && { advice }) };
 }
 
 async function run(connection: RedisConnection, op: Op, context: DriverContext): Promise<DriverOutcome> {

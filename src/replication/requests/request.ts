@@ -250,6 +250,8 @@ export type Outcome =
       readonly code: RefusedCode;
       readonly leader?: NodeId | null;
       readonly detail?: string;
+      /** From a real engine that rejects all writes until an operator acts: what to do, as sentences. */
+      readonly advice?: string;
       /** For `unavailable`: the replicas that the node suspects, if that is the reason. */
       readonly suspects?: readonly NodeId[];
       /**
@@ -263,6 +265,8 @@ export type Outcome =
       readonly type: 'unknown';
       readonly code: UnknownCode;
       readonly detail?: string;
+      /** As in `refused`. */
+      readonly advice?: string;
       readonly at?: Position;
       readonly copies?: number;
       /** The server has answered although too few replicas took part. `detail` has its message. */

@@ -26,6 +26,19 @@ for (const [engine, wrong, words] of [
     },
   );
 
+// A write that may have happened has the exit code 9.
+for (const [engine, limit, exit, words] of [
+  ['redis', 'maxmemory=100kb', 8, /why: .*OOM.*\n.*fix: Delete keys.*raise `maxmemory`/],
+  ['etcd', 'quota-backend-bytes=200000', 9, /why: .*alarm NOSPACE.*\n.*fix: .*`etcdctl alarm disarm`/],
+] as const)
+  test.skipIf(!(await isEngineInstalled(engine)))(`put says what helps a full ${engine}`, async () => {
+    const own = await cluster('--engine', engine, '--nodes', '1', '--config', limit);
+    await until('it is full', async () => (await own.say(['put', 'big', 'x'.repeat(100_000)])).exit !== 0);
+    const said = await own.say(['put', 'x', '1']);
+    expect(said).toMatchObject({ exit, stderr: expect.stringMatching(words) });
+    expect(said.stderr).toMatch(/^replab: n1 refuses writes\./);
+  });
+
 async function expectListedSettings(replab: Shell, given: readonly string[]): Promise<void> {
   const { engines } = await replab.json<{ engines: { serverSettings: ChangedSetting[] }[] }>(
     'engines',

@@ -251,6 +251,7 @@ export function errorOfOutcome<Given>(
         writer: outcome.leader ?? null,
         ...(outcome.code === 'node-stopping' && { state: 'stopping' }),
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
+        ...(outcome.advice === undefined ? {} : { advice: outcome.advice }),
         ...(outcome.suspects === undefined ? {} : { suspects: outcome.suspects.join(',') }),
         ...(outcome.lost === undefined ? {} : lostFacts(outcome.lost)),
       });
@@ -261,6 +262,7 @@ export function errorOfOutcome<Given>(
         copies: outcome.copies ?? null,
         ...(outcome.isBelowQuorum && { isBelowQuorum: true }),
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
+        ...(outcome.advice === undefined ? {} : { advice: outcome.advice }),
         ...(outcome.holders === undefined
           ? {}
           : {

@@ -35,6 +35,11 @@ export function adviseCheckFirst(facts: DefinitionFacts<'remedy' | 'sql' | 'key'
   return `Read the key before you repeat the write: ${formatCheck('get', wordOf(facts.key))}.`;
 }
 
+/** A driver gives advice if its server rejects all writes until an operator acts. */
+function sayRefusing({ node, advice }: DefinitionFacts<'advice'>): string | null {
+  return advice ? `${node ?? 'The node'} refuses writes.` : null;
+}
+
 function sayServerError({ serverError }: DefinitionFacts<'serverError'>): string | null {
   return typeof serverError === 'string' ? `The error: ${serverError}.` : null;
 }
@@ -103,11 +108,11 @@ export const nodeErrors = {
         `Give it an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
       ),
   ),
-  'turn-failed': defineError<CauseFact>(
+  'turn-failed': defineError<CauseFact | 'advice'>(
     refused,
-    'The node could not execute this.',
+    (f) => sayRefusing(f) ?? 'The node could not execute this.',
     (f) => because(f, detail(f, 'Its transaction failed and was rolled back.')),
-    (f) => endCause(f, seeEvents(f)),
+    (f) => f.advice ?? endCause(f, seeEvents(f)),
   ),
   'sql-error': defineError<'source' | 'line' | 'database'>(
     refused,
@@ -182,11 +187,11 @@ export const nodeErrors = {
       );
     },
   ),
-  overloaded: defineError(
+  overloaded: defineError<'advice'>(
     refused,
-    (f) => `${f.node ?? 'The node'} cannot serve another request now.`,
+    (f) => sayRefusing(f) ?? `${f.node ?? 'The node'} cannot serve another request now.`,
     (f) => detail(f, 'Its clients use all the connections or memory that it has for them.'),
-    'Try again with fewer clients, or with fewer large values at a time.',
+    (f) => f.advice ?? 'Try again with fewer clients, or with fewer large values at a time.',
   ),
   'cross-shard': defineError(
     refused,
@@ -212,11 +217,11 @@ export const nodeErrors = {
     (f) => because(f, 'The node committed the write, but other replicas had not confirmed it yet.'),
     adviseCheckFirst,
   ),
-  'commit-failed': defineError<CauseFact | 'database' | 'sql' | 'key' | 'context'>(
+  'commit-failed': defineError<CauseFact | 'database' | 'sql' | 'key' | 'context' | 'advice'>(
     unknown,
-    'The node failed while it committed the write.',
+    (f) => sayRefusing(f) ?? 'The node failed while it committed the write.',
     (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
-    adviseCheckFirst,
+    (f) => (f.advice ? `${f.advice} ${adviseCheckFirst(f)}` : adviseCheckFirst(f)),
   ),
   'partly-done': defineError<'context' | 'source' | 'line'>(
     unknown,
