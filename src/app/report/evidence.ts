@@ -1,7 +1,7 @@
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
 import { listNotes } from '../../model/snapshot.ts';
-import { slotFinding } from '../../replication/status/inactive-slots.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
+import { quotedKind } from '../../replication/status/observer.ts';
 import type { TimeRange } from '../page/page-data.ts';
 import { listWitnessed } from './contradictions.ts';
 import { listDowntime } from './downtime.ts';
@@ -44,10 +44,8 @@ export function gatherEvidence(
     ),
     divergences: listDivergences(recording),
     silences: spans.filter(({ kind }) => kind === 'silent'),
-    slotWarnings: snapshots.flatMap(({ tMs, health }, i) => {
-      const found = health.shards
-        .flatMap(({ findings }) => findings)
-        .find(({ kind }) => kind === slotFinding);
+    warnings: snapshots.flatMap(({ tMs, health }, i) => {
+      const found = health.shards.flatMap(({ findings }) => findings).find(({ kind }) => kind === quotedKind);
       return found === undefined
         ? []
         : { fromMs: tMs, toMs: snapshots[i + 1]?.tMs ?? Infinity, text: found.text };

@@ -42,8 +42,8 @@ export interface RunEvidence {
   readonly outages: readonly Downtime[];
   readonly divergences: readonly NamedRange[];
   readonly silences: readonly NodeSpan[];
-  /** What `status` said about replication slots, from each snapshot until the next. */
-  readonly slotWarnings: readonly NamedRange[];
+  /** The findings of `status` with `quotedKind`, each from its snapshot until the next. */
+  readonly warnings: readonly NamedRange[];
   /** The findings of checkers, each at the time of its last operation. */
   readonly violations: readonly {
     readonly atMs: number;
@@ -88,14 +88,14 @@ export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
 function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
   const isNoticed = (findWorstStale(part.operations)?.kind ?? 'plain') !== 'plain';
-  const slot = tellSlot(part);
+  const warning = tellWarning(part);
   const worst = [
     loss,
     tellViolation(part, true),
     tellDivergence(part),
     isNoticed ? stale : null,
     tellOutages(part),
-    slot,
+    warning,
   ];
   // Refusals and stale reads are side effects then, and would hide the loss.
   if (loss !== null) {
@@ -110,7 +110,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   );
   const findings = [
     ...worst,
-    tellDoubts(part) ?? (hadTrouble || slot !== null ? tellSafety(part) : null),
+    tellDoubts(part) ?? (hadTrouble || warning !== null ? tellSafety(part) : null),
     failures ?? tellRestartedLeader(part) ?? tellSplitBrains(part),
     tellSilence(part),
     failures === null ? tellFiredTraps(part) : null,
@@ -137,7 +137,7 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
     outages: whole.outages.filter(overlaps),
     divergences: whole.divergences.filter(overlaps),
     silences: whole.silences.filter(overlaps),
-    slotWarnings: whole.slotWarnings.filter(overlaps),
+    warnings: whole.warnings.filter(overlaps),
     violations: whole.violations.filter(({ atMs }) => has(atMs)),
     drops: (whole.drops ?? []).filter(({ atMs }) => has(atMs)),
     firedTraps: whole.firedTraps.filter(({ tMs }) => has(tMs)),
@@ -291,8 +291,8 @@ function tellSilence({ silences }: RunEvidence): News {
   ];
 }
 
-function tellSlot({ slotWarnings }: RunEvidence): News {
-  const last = slotWarnings.at(-1);
+function tellWarning({ warnings }: RunEvidence): News {
+  const last = warnings.at(-1);
   return last === undefined ? null : ['warn', `the cluster reported that ${last.text}`];
 }
 

@@ -5,7 +5,7 @@
 import { describeBytes } from '../../lib/size.ts';
 import { count } from '../../lib/text.ts';
 import type { NodeId } from '../node-id.ts';
-import type { ReportedFinding } from './observer.ts';
+import { quotedKind, type ReportedFinding } from './observer.ts';
 
 /** A slot without a connected consumer. */
 export interface InactiveSlot {
@@ -22,14 +22,11 @@ export interface SlotStatus {
   readonly lostReaders?: readonly NodeId[];
 }
 
-/** The `kind` of these findings. No operation and no event shows them, so a report quotes them. */
-export const slotFinding = 'slot';
-
 export function listSlotFindings(
   servers: readonly { readonly id: NodeId; readonly status: SlotStatus }[],
 ): readonly ReportedFinding[] {
   const found: ReportedFinding[] = [];
-  const caution = { level: 'caution', next: null, kind: slotFinding } as const;
+  const caution = { level: 'caution', next: null, kind: quotedKind } as const;
   for (const { id, status } of servers) {
     for (const reader of status.lostReaders ?? []) {
       const text = `needs a part of the log that ${id} has removed: its slot is invalidated`;

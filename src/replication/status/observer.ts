@@ -248,6 +248,9 @@ export interface HealthFinding extends HealthNote {
   readonly manualFix?: string | undefined;
 }
 
+/** The `kind` of a finding that the summary of a report quotes, because no failed operation shows it: an inactive slot, say. */
+export const quotedKind = 'quoted';
+
 /** A finding as an observer makes it. Its `next` must come from `encodeAdvice`, while a snapshot allows any string. */
 export interface ReportedFinding extends HealthFinding {
   readonly next: EncodedAdvice | null;

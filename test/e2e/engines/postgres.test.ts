@@ -1,5 +1,5 @@
 // @module-tag full
-import { mkdirSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
@@ -119,6 +119,9 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', () => {
     await ok('start', 'n2');
     const isStuck = async () => /^.*n2 needs a part of the log .* stays out/.test(await ok('status'));
     await until('n2 stays out', isStuck);
+    const report = join(tempDir(), 'report.html');
+    await ok('report', '-o', report);
+    expect(readFileSync(report, 'utf8')).toContain('The cluster reported that n2 needs a part of the log');
     await ok('set', 'rejoin=discard');
     await converge(replab);
     await ok('kill', 'n2');

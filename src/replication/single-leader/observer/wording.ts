@@ -6,7 +6,12 @@ import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { count, joinWithAnd, someOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { ComparedData } from '../../status/comparisons.ts';
-import type { ClusterReport, HealthNote } from '../../status/observer.ts';
+import {
+  quotedKind,
+  type ClusterReport,
+  type HealthFinding,
+  type HealthNote,
+} from '../../status/observer.ts';
 import { failoverOptions } from '../failover-options.ts';
 import { logOptions } from '../log-options.ts';
 import { singleLeaderOptions } from '../settings.ts';
@@ -33,12 +38,15 @@ export const goneLog = 'needs a part of the log that the leader has removed';
  * `rejoin=refuse` keeps a node out if its log has forked from the leader's, or ends before the leader's log begins.
  * `isForked` is null while no leader answers.
  */
-export function describeKeptOut(node: string, isForked: boolean | null): HealthNote {
+export function describeKeptOut(
+  node: string,
+  isForked: boolean | null,
+): HealthNote & Pick<HealthFinding, 'kind'> {
   let state = 'stays out';
   if (isForked === true) state = 'stays out with writes that the leader lacks';
   if (isForked === false) state = `${goneLog}, and stays out`;
   const brief = isForked === false ? `the log that ${node} needs is gone` : `${node} stays out`;
-  return { text: `${state} (rejoin is refuse)`, brief };
+  return { text: `${state} (rejoin is refuse)`, brief, ...(isForked === false && { kind: quotedKind }) };
 }
 
 /** `sync`, and the settings of the log and of failover that differ from their defaults. */

@@ -12,6 +12,7 @@ import {
   differAt,
   listDown,
   noDifference,
+  quotedKind,
   type Agreement,
   type ReportedFinding,
   type SeenNode,
@@ -445,13 +446,12 @@ function findTrouble(
   if (status.errant !== undefined || hasErrantOwnWrite)
     return caution(withGtids({ ...forkedLog, text: 'took a write as a follower' }));
   if (view.lag.forked === true) return caution(withGtids(forkedLog));
-  if (isLogGone(status, leading)) return caution(goneLog);
+  if (isLogGone(status, leading)) return { ...caution(goneLog), kind: quotedKind };
   if (status.degraded) return caution(degradedSync);
-  if (status.foreignSource !== undefined)
-    return caution({
-      text: `is a follower of ${status.foreignSource}, which is outside the cluster`,
-      brief: `${id} follows an outside server`,
-    });
+  if (status.foreignSource !== undefined) {
+    const text = `is a follower of ${status.foreignSource}, which is outside the cluster`;
+    return { ...caution({ text, brief: `${id} follows an outside server` }), kind: quotedKind };
+  }
 
   // The rest concerns a follower's link to its leader.
   if (leading.length === 0 || status.leads) return null;
