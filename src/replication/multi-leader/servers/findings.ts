@@ -22,7 +22,7 @@ export function listMeshFindings(round: MeshRound, data: ComparedData): readonly
     found.push({
       level: 'bad',
       node: null,
-      text: `${outage}: writes are refused`,
+      text: `${outage}: no write succeeds`,
       topic: 'no-node',
       outage,
       next: null,

@@ -88,7 +88,7 @@ test('a server never lacks its own writes', () => {
 });
 
 test.for<readonly [findings: readonly string[], Differences, ModeOptions?]>([
-  [['no node answers: writes are refused'], { n1: null, n2: null, n3: null }],
+  [['no node answers: no write succeeds'], { n1: null, n2: null, n3: null }],
   [
     ['n1 halted at a transaction from n2: duplicate key > skip n1', 'n2 halted at a transaction from n1'],
     { n1: { sources: [source('n3'), halted('n2')] }, n2: { sources: [halted('n1', { needsSkip: false })] } },
