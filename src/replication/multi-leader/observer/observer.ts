@@ -3,8 +3,8 @@
  * others, so each is compared with the union of all changes. Its `have` counts the changes that it has applied of each
  * origin: if n1 has {n1: 5, n2: 2} and n2 has {n1: 3, n2: 3}, then n1 is 1 change behind, and n2 is 2 behind.
  *
- * A *finding* is a problem that is in the cluster's summary and affects `wait`, whereas a *note* does neither. Lost writes,
- * and changes that only one node has, are notes.
+ * A *finding* is a present problem, and affects `wait`. A *note* does not. Lost writes, and changes that only one
+ * node has, are notes.
  */
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count } from '../../../lib/text.ts';
