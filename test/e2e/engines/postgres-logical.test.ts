@@ -147,7 +147,7 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
     const isInDoubt = async (): Promise<boolean> =>
       (await json<Snapshot>('status')).health.summary.includes('n2 may have taken writes as a follower');
     for (const app of [subscriber, leader]) await app.query(createTable);
-    await leader.query("insert into t values (1, 'a')");
+    await leader.query("insert into t select generate_series(1, 2000), 'a'; delete from t where id > 1");
     await ok('wait', 'converged', '--timeout', longLimit);
 
     // The data are not compared while a statement that has written runs.
@@ -155,11 +155,15 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
       .query("do $$ begin insert into t values (2, 'b'); perform pg_sleep(600); end $$")
       .catch(() => {});
     await ok('put', 'x', '1');
-    await subscriber.query('analyze t');
+    // As autovacuum does, this commits twice: when it truncates the table, and with the statistics.
+    await subscriber.query('vacuum analyze t');
+    expect(await subscriber.query("select from pg_class where relname = 't' and relpages = 1")).toHaveLength(
+      1,
+    );
     await subscriber.query('begin; delete from t; rollback');
     await subscriber.query('begin; delete from t');
     expect(await isInDoubt()).toBe(false);
-    await subscriber.query('commit');
+    await subscriber.query('analyze t; commit');
     await until('the write to show', isInDoubt);
 
     await ok('sql', "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'");
