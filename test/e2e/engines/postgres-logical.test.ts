@@ -179,7 +179,7 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
 
   for (const { word } of versions.filter(({ major }) => major >= 16))
     test(`in a mesh of ${word}, ANALYZE is no write, and a skipped update shows at once`, async () => {
-      const replab = await cluster('--engine', word, ...mesh);
+      const replab = await cluster('--engine', word, ...mesh, '--config', 'log_error_verbosity=verbose');
       const { ok, json } = replab;
       const readNotes = async (): Promise<unknown> => {
         await ok('wait', 'caught-up', '--timeout', longLimit);

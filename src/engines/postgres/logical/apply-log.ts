@@ -17,8 +17,8 @@ export interface ApplyError {
   readonly finish: number;
 }
 
-/** The user may choose any `log_line_prefix`. */
-const logLine = /^(?!\t).*?([A-Z]+): {2}(.*)$/;
+/** The user may choose any `log_line_prefix`. With `log_error_verbosity = verbose`, an SQLSTATE precedes the message. */
+const logLine = /^(?!\t).*?([A-Z]+): {2}(?:[0-9A-Z]{5}: )?(.*)$/;
 const applyContext = /^processing remote data for replication origin "pg_(\d+)" .* finished at (\w+\/\w+)$/;
 /** Before version 18, the message has the level DEBUG1. From then on there is a counter too, but it comes a second late. */
 const skippedUpdate =
