@@ -16,6 +16,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 import type { ServerStatus, SyncRuleView } from '../../replication/single-leader/servers/status.ts';
 import { readSettings } from '../../replication/single-leader/settings.ts';
+import { findRefusal } from './write-refusal.ts';
 import type { MysqlSuspectRead } from '../../wire/mysql/reads/repeatable.ts';
 import type { Repeated } from '../../wire/reads/read.ts';
 import type { Channel, FamilyAdmin } from './admin.ts';
@@ -277,18 +278,6 @@ function readSyncRule({ semiSync }: FamilyProbe, isAttached: boolean): SyncRuleV
   };
 }
 
-/** Writes have these states under FLUSH TABLES WITH READ LOCK, which backup tools take: the first in MySQL, the second in MariaDB. */
-const globalLockWait = /^Waiting for (?:global read|backup) lock$/;
-
-function findRefusal({ isReadOnly, sessions }: FamilyProbe): ServerStatus['refusal'] {
-  if (isReadOnly) return { why: 'read-only leader', clause: 'has read_only on' };
-  const isLocked = sessions.some(
-    ({ 5: seconds, 6: state }) => Number(seconds) > 0 && globalLockWait.test(String(state)),
-  );
-  const clause = 'has clients that wait for a global lock, such as FLUSH TABLES WITH READ LOCK';
-  return isLocked ? { why: 'global lock', clause, isBlocking: true } : undefined;
-}
-
 function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
   const { log, channel } = probe;
   const halt = channel?.halt ?? null;
@@ -310,7 +299,7 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
     ...(isPurged && channel.source !== null && { logGoneAt: channel.source }),
     copy: null,
     degraded: leads && probe.hasFallenBack,
-    refusal: findRefusal(probe),
+    refusal: findRefusal(probe.isReadOnly, probe.sessions),
     // The binary log then has commits that InnoDB has only in its memory.
     losesAtKill: Number(probe.flushLevel) === 0,
     digest: null,
