@@ -20,6 +20,7 @@ import { majorityOf } from '../../replication/quorum.ts';
 import { resolveListedSettings } from '../../cluster/servers/setting-table.ts';
 import { redisLiveSettings, redisProcessSettings } from './setting-table.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
+import { handoverReplicas } from './write-refusal.ts';
 
 /** The name under which apps ask the Sentinels for the leader. */
 const masterName = 'replab';
@@ -174,7 +175,7 @@ export class SentinelControl {
     if (await this.isElecting(true)) throw new Error('The Sentinels have not finished their last failover');
     const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(handoverMs));
     try {
-      const refuseWrites = ['CONFIG', 'SET', 'min-replicas-to-write', '9999'];
+      const refuseWrites = ['CONFIG', 'SET', 'min-replicas-to-write', handoverReplicas];
       // WAIT covers the offset of the connection's last write, and PUBLISH counts as one.
       const copies = await caller.call(
         refuseWrites,

@@ -16,6 +16,8 @@ export class WritePause {
   /** A connection of its own, because the test waits for as long as the pause lasts. */
   readonly #testLine: RedisLine;
   #pendingTest: Promise<unknown> | null = null;
+  /** The user may run no script. Each further test would add to the server's ACL log. */
+  #isDenied = false;
 
   constructor(view: ServerView, statusLine: RedisLine) {
     this.#isAttached = view.isAttached;
@@ -25,13 +27,14 @@ export class WritePause {
 
   /** A user's own server is tested only while one of its clients waits. */
   async find(info: RedisInfo): Promise<WriteRefusal | undefined> {
-    if (this.#isAttached && !hasBlockedClients(info)) return undefined;
+    if (this.#isDenied || (this.#isAttached && !hasBlockedClients(info))) return undefined;
     // A server that has reached `maxclients` must still get a status.
     const connection = await within(this.#testLine.connect(), replyWaitMs).catch(() => null);
     if (connection === null) return undefined;
 
     this.#pendingTest ??= connection
       .send(['EVAL', '', '0'])
+      .then(([reply]) => (this.#isDenied = reply!.kind === 'error' && reply!.text.startsWith('NOPERM')))
       .catch(() => null)
       .finally(() => (this.#pendingTest = null));
     await within(this.#pendingTest, replyWaitMs);

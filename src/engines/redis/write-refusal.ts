@@ -3,6 +3,9 @@ import { count } from '../../lib/text.ts';
 import type { WriteRefusal } from '../../replication/single-leader/servers/status.ts';
 import type { RedisInfo } from './info.ts';
 
+/** A switchover with Sentinel stops the writes by this value of `min-replicas-to-write`. */
+export const handoverReplicas = '9999';
+
 /** `readSetting` gives null if the server hides its configuration. It is called only if INFO shows a problem that depends on one. */
 export async function findRedisRefusal(
   info: RedisInfo,
@@ -14,6 +17,7 @@ export async function findRedisRefusal(
   if (info.has('min_slaves_good_slaves')) {
     const good = readNumber('min_slaves_good_slaves');
     const setting = await readSetting('min-replicas-to-write');
+    if (setting === handoverReplicas) return { why: 'switchover', clause: 'hands over to a follower' };
     const needed = Number(setting ?? 1);
     const clause = `needs ${count(needed, 'follower')} for min-replicas-to-write, and has ${good}`;
     if (good < needed) return { why: 'too few followers', clause };
