@@ -72,7 +72,8 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
   const evidence = gatherEvidence(recording, mode, contents, range);
   const diagram = listDiagramParts(request, contents, evidence);
   const tell: CountedTimeline['tell'] = (part) => ({
-    result: tellResult(evidence, part),
+    // A trouble can begin with the last snapshot, at the very end of the recording.
+    result: tellResult(evidence, part.toMs < recording.endMs ? part : { ...part, toMs: Infinity }),
     setup: describeSetupLine(recording, operations, part),
   });
   const notes = [...judged].flatMap(([index, one]) => [

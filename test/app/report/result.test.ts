@@ -457,4 +457,9 @@ test('the result names an inactive slot, for the time in which status did', asyn
   });
   expect(timeline.tell({ fromMs: 1200, toMs: 1500 }).result.text).toContain('20.0 MB');
   expect(timeline.tell({ fromMs: 3000, toMs: 4000 }).result.tone).toBe('plain');
+  const justBegun = await tell('single-leader', [], [first], [], {
+    snapshots: snapshots.slice(0, 2),
+    endMs: 1000,
+  });
+  expect(justBegun.tell({ fromMs: 0, toMs: 1000 }).result.text).toContain('20.0 MB');
 });
