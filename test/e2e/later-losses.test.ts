@@ -67,21 +67,20 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
   },
 );
 
-test.skipIf(!(await isEngineInstalled('postgres')))(
-  'a kill of PostgreSQL leaves the losses open only under synchronous_commit = off',
-  async () => {
-    const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '1');
-    const exits = [];
-    for (const value of ['local', 'off']) {
-      await ok('sql', `alter database postgres set synchronous_commit = ${value}`);
-      for (const commands of ['down --keep, up -c c1', 'kill n1, start n1']) {
-        for (const command of ['status', ...commands.split(', ')]) await ok(...command.split(' '));
-        exits.push((await say(['lost'])).exit);
-      }
-    }
-    expect(exits).toEqual([0, 0, 0, 2]);
-  },
-);
+test.skipIf(!(await isEngineInstalled('postgres'))).for([
+  [0, 'only replab has written', ['put', 'x', '1']],
+  [2, 'synchronous_commit is off', ['sql', 'alter database postgres set synchronous_commit = off']],
+  [2, 'a session may have turned it off', ['sql', 'create table t ()']],
+] as const)('after a kill of PostgreSQL, lost exits with %s if %s', async ([exit, , write]) => {
+  const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '1');
+  await ok(...write);
+  const exits = [];
+  for (const commands of ['down --keep, up -c c1', 'kill n1, start n1']) {
+    for (const command of ['status', ...commands.split(', ')]) await ok(...command.split(' '));
+    exits.push((await say(['lost'])).exit);
+  }
+  expect(exits).toEqual([0, exit]);
+});
 
 test.skipIf(!(await isEngineInstalled('postgres'))).for([
   ['on', 0],
