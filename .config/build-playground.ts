@@ -1,16 +1,16 @@
-/** Builds the playground as one HTML file that loads nothing. src/app/play/README.md explains its parts. */
+/** Builds the playground as one HTML file that loads nothing. src/app/labs/playground/README.md explains its parts. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { tourLabs } from '../src/app/lab/course/syllabus.ts';
-import type { Lab } from '../src/app/lab/lab.ts';
-import { readLab } from '../src/app/lab/parse/read-lab.ts';
+import { tourLabs } from '../src/app/labs/course/syllabus.ts';
+import type { Lab } from '../src/app/labs/lab.ts';
+import { readLab } from '../src/app/labs/parse/read-lab.ts';
 import { tag } from '../src/app/page/markup.ts';
 import { writePolicy } from '../src/app/page/standalone.ts';
-import type { PlayTask } from '../src/app/play/task.ts';
+import type { PlayTask } from '../src/app/labs/playground/task.ts';
 import { bundleForBrowser } from './build-page.ts';
 import { collectNotices } from './notices.ts';
 
-const folder = 'src/app/play/browser';
+const folder = 'src/app/labs/playground/browser';
 export const playgroundDescription =
   'Break a replicated cluster in your browser: cut links, kill leaders and lose writes, with single-leader, multi-leader and leaderless replication.';
 

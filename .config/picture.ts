@@ -18,7 +18,7 @@ import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
 import { ClusterObserver, observeCluster } from '../src/app/observe/observe-cluster.ts';
 import { follow } from '../src/app/tui/feed.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
-import { plainPainter } from '../src/app/tui/line.ts';
+import { plainPainter } from '../src/app/text/line.ts';
 import { ScreenModel } from '../src/app/tui/model.ts';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
 import { TrafficReader } from '../src/app/observe/motion/seen-traffic.ts';

@@ -1,4 +1,4 @@
-import { widthOf, type Line, type Paint } from '../src/app/tui/line.ts';
+import { widthOf, type Line, type Paint } from '../src/app/text/line.ts';
 
 interface Ink {
   readonly fill: string;

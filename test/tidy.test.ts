@@ -222,7 +222,7 @@ describe('files', () => {
     const naming = [...source].filter(([, text]) => /\bbuiltInEngine\b/.test(text)).map(([path]) => path);
     expect(naming.toSorted()).toEqual([
       // A snapshot records its engine, and the playground simulates only this one.
-      'src/app/play/cluster.ts',
+      'src/app/labs/playground/cluster.ts',
       'src/cluster/load/setup.ts',
       'src/model/spec.ts',
     ]);

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { courseLabs, tourLabs } from '../../src/app/lab/course/syllabus.ts';
-import { engineOfLab, type Lab } from '../../src/app/lab/lab.ts';
-import { readLab } from '../../src/app/lab/parse/read-lab.ts';
+import { courseLabs, tourLabs } from '../../src/app/labs/course/syllabus.ts';
+import { engineOfLab, type Lab } from '../../src/app/labs/lab.ts';
+import { readLab } from '../../src/app/labs/parse/read-lab.ts';
 import { builtInEngine } from '../../src/model/spec.ts';
 
 export interface LabPage {

@@ -1,7 +1,7 @@
 /** The text of pages and labs without markup, for the search and for link previews. */
-import type { Lab } from '../../src/app/lab/lab.ts';
-import { withoutLabTitle } from '../../src/app/lab/parse/lab-syntax.ts';
-import { dependsOnRun } from '../../src/app/lab/player/step-screen.ts';
+import type { Lab } from '../../src/app/labs/lab.ts';
+import { withoutLabTitle } from '../../src/app/labs/parse/lab-syntax.ts';
+import { dependsOnRun } from '../../src/app/labs/player/step-screen.ts';
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'" };
 /** A link preview shows about this many characters. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { playgroundDescription } from '../../.config/build-playground.ts';
-import { tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { tourLabs } from '../../src/app/labs/course/syllabus.ts';
 import { adoptPage, replacePart, writeHead, writeHeader } from './frame.ts';
 import type { LabPage } from './lab-pages.ts';
 import { readOpening, summarize } from './plain-text.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
+import { blocksOf, type Lab } from '../../src/app/labs/lab.ts';
 import type { LabPage } from './lab-pages.ts';
 import { writeTaskPage } from './playground.ts';
 import { convertReport } from './report-to-page.ts';

@@ -1,10 +1,10 @@
 /** Turns the HTML report of a lab into a page of the site: it gets the site's header, and an ending that leads on. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findChallengeOfLab } from '../../src/app/commands/shared/lab-challenge.ts';
-import type { Lab } from '../../src/app/lab/lab.ts';
+import { findChallengeOfLab } from '../../src/app/labs/course/lab-challenge.ts';
+import type { Lab } from '../../src/app/labs/lab.ts';
 import { escapeMarkup, tag } from '../../src/app/page/markup.ts';
-import { examples } from '../../src/app/play/examples.ts';
+import { examples } from '../../src/app/labs/playground/examples.ts';
 import { adoptPage, replacePart, writeHead, writeHeader } from './frame.ts';
 import { findNextInCourse, findNextInTour, type LabPage } from './lab-pages.ts';
 import { readOpening, summarize } from './plain-text.ts';

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChallengeFigures } from '../../src/app/challenges/result.ts';
+import type { ChallengeFigures } from '../../src/app/labs/challenges/result.ts';
 import type { Bench } from './cluster.ts';
 import { median, repeat, runProcess, seriesOf, type Figure } from './measure.ts';
 

@@ -1,9 +1,9 @@
 // @module-tag full
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { markLabDone, saveProgress } from '../../src/app/lab/course/progress.ts';
-import { openLab } from '../../src/app/lab/catalogue.ts';
-import { courseLabs, tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { markLabDone, saveProgress } from '../../src/app/labs/course/progress.ts';
+import { openLab } from '../../src/app/labs/catalogue.ts';
+import { courseLabs, tourLabs } from '../../src/app/labs/course/syllabus.ts';
 import { findSample } from '../house/samples.ts';
 import { missingLines, splitTranscript } from '../house/transcripts.ts';
 import { tempDir } from '../support/until.ts';

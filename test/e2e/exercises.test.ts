@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { GradedFile } from '../../src/app/lab/exercises/grade-table.ts';
+import type { GradedFile } from '../../src/app/labs/exercises/grade-table.ts';
 import { tempDir, until } from '../support/until.ts';
 import { isAlive } from '../../src/cluster/os/process-identity.ts';
 import { readRecord } from '../../src/cluster/state/cluster-record.ts';

@@ -5,7 +5,7 @@ import { Film } from '../../src/app/observe/motion/film.ts';
 import { joinPolls, TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
 import type { Observation } from '../../src/app/observe/observation.ts';
 import { ClusterObserver, observeCluster } from '../../src/app/observe/observe-cluster.ts';
-import { lineText } from '../../src/app/tui/line.ts';
+import { lineText } from '../../src/app/text/line.ts';
 import { LiveMotion } from '../../src/app/tui/live-motion.ts';
 import { drawPicture } from '../../src/app/tui/picture/picture.ts';
 import { motionSpeed, SlowMotion, type PictureMoment } from '../../src/app/tui/slow-motion.ts';

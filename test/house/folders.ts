@@ -43,12 +43,12 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
   },
   'app/cli': {
-    from: ['app/tui', 'app/lab', 'app/commands', 'app/text', 'engines', ...clusterBase, 'lib'],
+    from: ['app/tui', 'app/labs', 'app/commands', 'app/text', 'engines', ...clusterBase, 'lib'],
     packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer', 'yaml'],
   },
   'app/tui': {
     from: [
-      'app/lab',
+      'app/labs',
       'app/observe',
       'app/commands',
       'app/text',
@@ -64,7 +64,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
     packages: ['chalk', 'ink', 'marked', 'react'],
   },
-  'app/lab': {
+  'app/labs': {
     from: [
       'app/observe',
       'app/commands',
@@ -94,7 +94,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'app/commands': {
     from: [
       'app/text',
-      'app/challenges',
+      'app/labs/challenges',
       'app/programs',
       'app/project',
       'cluster/init',
@@ -113,7 +113,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     packages: ['valibot', 'yaml'],
   },
   'app/text': { from: ['cluster/client', 'cluster/servers', 'cluster/control', ...model] },
-  'app/challenges': {
+  'app/labs/challenges': {
     from: [
       'app/report',
       'cluster/recording',
@@ -154,7 +154,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...model,
     ],
   },
-  'app/play': {
+  'app/labs/playground': {
     from: ['app/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],
     packages: ['jsonata'],
   },

@@ -1,7 +1,7 @@
 import { ownLabs } from '../../src/app/commands/shared/lab-names.ts';
-import { listLabEngines, openAll } from '../../src/app/lab/catalogue.ts';
-import type { Lab } from '../../src/app/lab/lab.ts';
-import { findCoursePart, tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { listLabEngines, openAll } from '../../src/app/labs/catalogue.ts';
+import type { Lab } from '../../src/app/labs/lab.ts';
+import { findCoursePart, tourLabs } from '../../src/app/labs/course/syllabus.ts';
 
 /** The chapter on replication, in the first edition. The table names only other chapters. */
 const replicationChapter = 5;

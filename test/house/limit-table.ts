@@ -1,4 +1,4 @@
-import { answerBounds } from '../../src/app/lab/exercises/answer-lines.ts';
+import { answerBounds } from '../../src/app/labs/exercises/answer-lines.ts';
 import { exactDuration, waitable, longestForMs } from '../../src/lib/duration.ts';
 import {
   commandLimits,

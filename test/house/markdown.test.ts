@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { labAid } from '../../src/app/cli/lab-aid.ts';
+import { labAid } from '../../src/app/labs/lab-aid.ts';
 import { labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { splitWords } from '../../src/lib/shell-words.ts';
 import { root } from '../support/root.ts';

@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readLab } from '../../src/app/lab/parse/read-lab.ts';
+import { readLab } from '../../src/app/labs/parse/read-lab.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { canRunProject } from './installed.ts';

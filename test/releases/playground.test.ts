@@ -3,11 +3,11 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readTasks } from '../../.config/build-playground.ts';
-import { examples } from '../../src/app/play/examples.ts';
-import { decodeLink, encodeLink, findLinkWarning } from '../../src/app/play/link.ts';
-import type { Recording } from '../../src/app/play/recording.ts';
-import { formatValues } from '../../src/app/play/reply.ts';
-import { recordStory } from '../../src/app/play/session.ts';
+import { examples } from '../../src/app/labs/playground/examples.ts';
+import { decodeLink, encodeLink, findLinkWarning } from '../../src/app/labs/playground/link.ts';
+import type { Recording } from '../../src/app/labs/playground/recording.ts';
+import { formatValues } from '../../src/app/labs/playground/reply.ts';
+import { recordStory } from '../../src/app/labs/playground/session.ts';
 import { root } from '../support/root.ts';
 import { linksName, type PlayedLink } from './playground/links.ts';
 

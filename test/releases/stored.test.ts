@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
-import { savePass } from '../../src/app/challenges/passes.ts';
+import { savePass } from '../../src/app/labs/challenges/passes.ts';
 import { takeDownCluster } from '../../src/cluster/state/take-down.ts';
 import { shell, type Shell } from '../e2e/replab.ts';
 import { installed } from '../support/installed.ts';

@@ -292,7 +292,7 @@ class Line {
   }
 
   private async lab(result: LabRequest, signal: AbortSignal): Promise<number> {
-    const { followCourse } = await import('./follow-course.ts');
+    const { followCourse } = await import('../labs/course/follow-course.ts');
     const { output, host } = this;
     return await followCourse(result, {
       output,

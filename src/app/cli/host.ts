@@ -6,7 +6,7 @@ import type {
   ShellResult,
   PrintedError,
 } from '../commands/command.ts';
-import type { TaskScreen } from '../lab/aid.ts';
+import type { TaskScreen } from '../labs/aid.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output, OutputStreams } from './output.ts';
 import type { ParsedCommand } from './parse.ts';

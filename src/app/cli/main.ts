@@ -8,7 +8,7 @@ import type { Host } from './host.ts';
 import { printError, wantsColour } from './output.ts';
 import { createProgress } from './progress.ts';
 import { show } from './show.ts';
-import { findTaskScreen, showLab } from './show-lab.ts';
+import { findTaskScreen, showLab } from '../labs/screens/show-lab.ts';
 import { catchInterrupts } from './run.ts';
 import { fstatSync, writeSync } from 'node:fs';
 import { escapeInLines } from '../../lib/controls.ts';

@@ -1,7 +1,7 @@
 import { Lexer } from 'marked';
-import { proseLines } from '../tui/lab/prose.ts';
-import { paintLine } from '../tui/line.ts';
-import { painterOf } from '../tui/painter.ts';
+import { proseLines } from '../text/prose.ts';
+import { paintLine } from '../text/line.ts';
+import { painterOf } from '../text/painter.ts';
 import { trustColours } from './guard.ts';
 import { typedAs, withCommand } from './called-as.ts';
 

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { requireText, tooLarge } from '../../cluster/user-files/read.ts';
 import { FileDecoder } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
-import type { TypedLines } from '../lab/aid.ts';
+import type { TypedLines } from '../labs/aid.ts';
 
 type Input = Readable & { readonly isTTY?: boolean; ref?(): unknown };
 

@@ -4,7 +4,7 @@ import { labRoots } from '../../cluster/state/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import { findStanding, isOnTour, numberInTrack, type CourseStanding } from '../lab/course/standing.ts';
+import { findStanding, isOnTour, numberInTrack, type CourseStanding } from '../labs/course/standing.ts';
 import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 

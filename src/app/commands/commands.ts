@@ -26,10 +26,16 @@ export interface CommandRow {
 
 /** Every command. The command line, its help and docs/commands.md are made from this. */
 export const commands = {
-  lab: { group: 'labs', load: async () => (await import('./labs/lab.ts')).labCommand },
-  smoke: { group: 'labs', load: async () => (await import('./labs/smoke.ts')).smokeCommand },
-  playground: { group: 'labs', load: async () => (await import('./labs/playground.ts')).playgroundCommand },
-  challenge: { group: 'labs', load: async () => (await import('./labs/challenge.ts')).challengeCommand },
+  lab: { group: 'labs', load: async () => (await import('../labs/commands/lab.ts')).labCommand },
+  smoke: { group: 'labs', load: async () => (await import('../labs/commands/smoke.ts')).smokeCommand },
+  playground: {
+    group: 'labs',
+    load: async () => (await import('../labs/commands/playground.ts')).playgroundCommand,
+  },
+  challenge: {
+    group: 'labs',
+    load: async () => (await import('../labs/commands/challenge.ts')).challengeCommand,
+  },
   up: { group: 'clusters', load: async () => (await import('./clusters/up.ts')).upCommand },
   init: { group: 'testing', load: async () => (await import('./testing/init/init.ts')).initCommand },
   run: { group: 'testing', load: async () => (await import('./testing/run.ts')).runProgramCommand },

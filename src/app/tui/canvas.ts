@@ -1,4 +1,4 @@
-import { splitCells, spanText, type Line, type Paint, type Span } from './line.ts';
+import { splitCells, spanText, type Line, type Paint, type Span } from '../text/line.ts';
 
 /** A grid of cells to draw on. Later text covers earlier text, and text outside the grid is left out. */
 export class Canvas {

@@ -2,7 +2,7 @@ import { isFaultStart, type ClusterEvent } from '../../model/event.ts';
 import { endsProcess } from '../../model/node-states.ts';
 import { isOneOf } from '../../replication/events/event.ts';
 import type { Glyphs } from './glyphs.ts';
-import type { Span } from './line.ts';
+import type { Span } from '../text/line.ts';
 
 /** An event that is worth a sign on a time axis. */
 export interface TimelineMark {

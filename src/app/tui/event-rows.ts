@@ -4,7 +4,7 @@ import { describeEvent, describeEventDetails } from '../../model/event-sentences
 import { replayEvent, withRole, type NodeStates } from '../../model/node-states.ts';
 import { isNamed } from '../../replication/events/event.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { safe } from './line.ts';
+import { safe } from '../text/line.ts';
 import { passes } from './selection.ts';
 import { findStartSteps } from './start-steps.ts';
 

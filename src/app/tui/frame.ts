@@ -18,7 +18,7 @@ import {
   wrapLine,
   type Line,
   type Span,
-} from './line.ts';
+} from '../text/line.ts';
 import { cellOf, lateWord, roleOf } from './node-words.ts';
 import { findKeys } from './replay/keys.ts';
 import { describeSkip, drawPlayback } from './replay/playback-lines.ts';

@@ -9,7 +9,7 @@ import { hasSteadyWrites } from './history.ts';
 import { isSlow } from './node-words.ts';
 import { isOrdinaryLag } from './ordinary-lag.ts';
 import { fitFindings, sortByHarm, type FittedFindings, type News } from './worst-news.ts';
-import { safe, type Line, type Paint } from './line.ts';
+import { safe, type Line, type Paint } from '../text/line.ts';
 import type { Scene } from './scene.ts';
 
 const levels = ['bad', 'caution', 'good'] as const;

@@ -11,7 +11,7 @@ import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
 import { advance, hasSteadyWrites, isMoving, maxEvents, noHistory, remember } from './history.ts';
 import { paste, press } from './input.ts';
-import { paintLine, type Painter } from './line.ts';
+import { paintLine, type Painter } from '../text/line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
 import { isMapDashboard } from './selection.ts';
 import { initialState, type KeyEffect, type Said, type ViewState } from './view-state.ts';

@@ -4,7 +4,7 @@ import type { LinkView, NodeView } from '../../model/snapshot.ts';
 import { judgeState, type ShownState } from '../text/replica-state.ts';
 import { textOfCell, type ReplicaColumn } from '../text/replica-columns.ts';
 import type { Cell } from '../../replication/status/observer.ts';
-import type { Span } from './line.ts';
+import type { Span } from '../text/line.ts';
 import type { Scene } from './scene.ts';
 
 /** The role or state of a node as a sign and a word, because colour alone is not readable for everyone. */

@@ -4,7 +4,7 @@ import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import { observeCluster } from '../observe/observe-cluster.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
-import { painterOf } from './painter.ts';
+import { painterOf } from '../text/painter.ts';
 import { Player } from './replay/player.ts';
 import type { Size } from './scene.ts';
 import { requestEvents } from '../../cluster/control/client.ts';

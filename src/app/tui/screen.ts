@@ -9,7 +9,7 @@ import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
 import { OnTerminal, type ScreenIo, sizeOf } from './on-terminal.ts';
-import { painterOf } from './painter.ts';
+import { painterOf } from '../text/painter.ts';
 import { Renderer } from './renderer.ts';
 import type { KeyEffect } from './view-state.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';

@@ -1,4 +1,4 @@
-import { clip, fit, widthOf, widthOfLine, type Line, type Span, spanText } from './line.ts';
+import { clip, fit, widthOf, widthOfLine, type Line, type Span, spanText } from '../text/line.ts';
 
 export interface Column<T> {
   readonly title: string;

@@ -1,4 +1,4 @@
-import type { Line } from './line.ts';
+import type { Line } from '../text/line.ts';
 import type { Scene, Size } from './scene.ts';
 
 /** The output of a view. */

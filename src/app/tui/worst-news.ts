@@ -1,6 +1,6 @@
 import type { HealthFinding, HealthNote, HealthTopic } from '../../replication/status/observer.ts';
 import { takeCells } from '../../lib/cells.ts';
-import { widthOf } from './line.ts';
+import { widthOf } from '../text/line.ts';
 
 export type News = HealthNote & Pick<HealthFinding, 'level' | 'kind'>;
 

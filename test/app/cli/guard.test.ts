@@ -4,7 +4,7 @@ import { guardHost, guardText, trustStyle } from '../../../src/app/cli/guard.ts'
 import type { Host } from '../../../src/app/cli/host.ts';
 import { loadStyle } from '../../../src/app/cli/output.ts';
 import { writeRepeatScript } from '../../../src/app/report/script.ts';
-import { paintLine, plainPainter } from '../../../src/app/tui/line.ts';
+import { paintLine, plainPainter } from '../../../src/app/text/line.ts';
 import { hasControls } from '../../../src/lib/controls.ts';
 import { quoteLiterally, quoteWord, splitWords } from '../../../src/lib/shell-words.ts';
 

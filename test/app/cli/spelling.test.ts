@@ -7,11 +7,11 @@ import { readLine } from '../../../src/app/cli/shell/line.ts';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
 import { wordsOfPlaceholder } from '../../../src/app/commands/shared/completes.ts';
 import { findSpelling, respell, type Valued } from '../../../src/app/commands/spellings.ts';
-import { readCommandLines } from '../../../src/app/lab/parse/command-lines.ts';
-import { findBrokenLimit, readAnswerLine } from '../../../src/app/lab/exercises/answer-lines.ts';
-import { defaultTaskLimits } from '../../../src/app/lab/exercises/task.ts';
-import { MistakeList } from '../../../src/app/lab/parse/mistake.ts';
-import { readFront } from '../../../src/app/lab/parse/front-matter.ts';
+import { readCommandLines } from '../../../src/app/labs/parse/command-lines.ts';
+import { findBrokenLimit, readAnswerLine } from '../../../src/app/labs/exercises/answer-lines.ts';
+import { defaultTaskLimits } from '../../../src/app/labs/exercises/task.ts';
+import { MistakeList } from '../../../src/app/labs/parse/mistake.ts';
+import { readFront } from '../../../src/app/labs/parse/front-matter.ts';
 import { quoteWord } from '../../../src/lib/shell-words.ts';
 import { parseLatency } from '../../../src/model/latency.ts';
 

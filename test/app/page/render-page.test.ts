@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nameSlideFiles } from '../../../src/app/lab/output/lab-report.ts';
+import { nameSlideFiles } from '../../../src/app/labs/output/lab-report.ts';
 import { drawFigure } from '../../../src/app/page/draw/figure.ts';
 import { PathText } from '../../../src/app/page/draw/path-text.ts';
 import { buildFirstView, buildViewport, type FigureView } from '../../../src/app/page/draw/view.ts';

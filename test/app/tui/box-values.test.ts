@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { listDivergedRows } from '../../../src/app/observe/diverged-rows.ts';
 import type { Observation } from '../../../src/app/observe/observation.ts';
 import { markOldValues } from '../../../src/app/observe/old-values.ts';
-import { lineText } from '../../../src/app/tui/line.ts';
+import { lineText } from '../../../src/app/text/line.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import type { ClusterDiff } from '../../../src/cluster/client/diff-cluster.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';

@@ -5,7 +5,7 @@ import xterm, { type Terminal } from '@xterm/headless';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
 import { OnTerminal, type ScreenIo } from '../../../src/app/tui/on-terminal.ts';
-import { painterOf } from '../../../src/app/tui/painter.ts';
+import { painterOf } from '../../../src/app/text/painter.ts';
 import { Renderer } from '../../../src/app/tui/renderer.ts';
 import type { Size } from '../../../src/app/tui/scene.ts';
 import { countCells } from '../../../src/lib/cells.ts';

@@ -7,7 +7,7 @@ import { statusOf as leaderlessStatus } from '../../replication/leaderless/statu
 import type { Comparison } from '../../../src/replication/status/observer.ts';
 import { at, node, sample, silent } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
-import { plainPainter } from '../../../src/app/tui/line.ts';
+import { plainPainter } from '../../../src/app/text/line.ts';
 import { readEvent, type StoredEvent } from '../../../src/model/event.ts';
 import { countLoadReads } from '../../../src/app/observe/load-reads.ts';
 import { observationOf, operationsOf } from '../observe/seen.ts';

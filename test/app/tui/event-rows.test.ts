@@ -3,10 +3,10 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import { eventRows, rowText } from '../../../src/app/tui/event-rows.ts';
 import { chooseNews } from '../../../src/app/tui/dashboard/news.ts';
 import { findMark } from '../../../src/app/tui/event-marks.ts';
-import { PlayCluster } from '../../../src/app/play/cluster.ts';
-import { PlayOperator } from '../../../src/app/play/operator.ts';
-import type { Setup } from '../../../src/app/play/setup.ts';
-import { Traffic } from '../../../src/app/play/traffic.ts';
+import { PlayCluster } from '../../../src/app/labs/playground/cluster.ts';
+import { PlayOperator } from '../../../src/app/labs/playground/operator.ts';
+import type { Setup } from '../../../src/app/labs/playground/setup.ts';
+import { Traffic } from '../../../src/app/labs/playground/traffic.ts';
 import { healthy, told } from './story.ts';
 
 type Fields = ClusterEvent['fields'];

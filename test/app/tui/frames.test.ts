@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { viewNames } from '../../../src/app/text/view-names.ts';
 import { frameOf } from '../../../src/app/tui/frame.ts';
-import { lineText, widthOf } from '../../../src/app/tui/line.ts';
-import { painterOf } from '../../../src/app/tui/painter.ts';
+import { lineText, widthOf } from '../../../src/app/text/line.ts';
+import { painterOf } from '../../../src/app/text/painter.ts';
 import { behind, differing, halved, healthy, noLeader, told, twoLeaders, writing } from './story.ts';
 import { fc } from '../../support/property.ts';
 

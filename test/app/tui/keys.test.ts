@@ -5,7 +5,7 @@ import { keyNames } from '../../../src/app/tui/app.ts';
 import { splitTypedWords } from '../../../src/app/tui/input.ts';
 import { formatCommandLine } from '../../../src/app/tui/screen.ts';
 import { keyBindings, lastKeys } from '../../../src/app/tui/keys.ts';
-import type { Painter } from '../../../src/app/tui/line.ts';
+import type { Painter } from '../../../src/app/text/line.ts';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
 import { keyLabel } from '../../../src/app/tui/views/help.ts';
 import { healthy, noLeader, told, twoLeaders } from './story.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compareVersions } from '../../../src/modes/leaderless/client/compare-versions.ts';
 import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts';
 import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
-import { plainPainter } from '../../../src/app/tui/line.ts';
+import { plainPainter } from '../../../src/app/text/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { LeaderlessStatus } from '../../../src/replication/leaderless/status.ts';

@@ -1,7 +1,7 @@
 // Green means that nothing is lost, missing or blocked. Seeded faults run under a load, and each frame is compared with the
 // disks and with the answers to clients.
 import { expect, test } from 'vitest';
-import type { Setup } from '../../../src/app/play/setup.ts';
+import type { Setup } from '../../../src/app/labs/playground/setup.ts';
 import { decodeFault } from '../../../src/faults/faults.ts';
 import type { FaultParams } from '../../../src/faults/fault.ts';
 import { createRng, type Rng } from '../../../src/lib/rng.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { markAnomalies } from '../../../src/app/observe/anomalies.ts';
 import type { Observation } from '../../../src/app/observe/observation.ts';
 import { listTableCells } from '../../../src/app/observe/table-rows.ts';
-import { lineText } from '../../../src/app/tui/line.ts';
+import { lineText } from '../../../src/app/text/line.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { observationOf, operationsOf } from '../observe/seen.ts';
 import { dotOfPosition } from '../../../src/replication/causality/version-vector.ts';

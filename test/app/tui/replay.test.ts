@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { widthOf } from '../../../src/app/tui/line.ts';
+import { widthOf } from '../../../src/app/text/line.ts';
 import { fc } from '../../support/property.ts';
 import { openAt, recordStory } from './replayed.ts';
 import { behind, healthy, noLeader, told } from './story.ts';

@@ -1,5 +1,5 @@
 import { prepareReplay, type ReplayedRun } from '../../../src/app/report/replayed-run.ts';
-import { plainPainter } from '../../../src/app/tui/line.ts';
+import { plainPainter } from '../../../src/app/text/line.ts';
 import { Player } from '../../../src/app/tui/replay/player.ts';
 import type { KeyEffect } from '../../../src/app/tui/view-state.ts';
 import type { Recording } from '../../../src/cluster/recording/recording.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../../src/app/tui/history.ts';
 import { writesPerSecond } from '../../../src/app/tui/write-history.ts';
 import { singleLeaderFields } from '../../../src/replication/single-leader/observer/fields.ts';
-import { clip, clipLine, clipStart, fit, safe, lineText, widthOf } from '../../../src/app/tui/line.ts';
+import { clip, clipLine, clipStart, fit, safe, lineText, widthOf } from '../../../src/app/text/line.ts';
 import { sparkline } from '../../../src/app/tui/sparkline.ts';
 import { at, node, sample } from '../../cluster/client/sample.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { ViewName } from '../../../src/app/text/view-names.ts';
 import { parsePosition } from '../../../src/replication/log/position.ts';
 import { findingsOf } from '../../../src/app/tui/headline.ts';
-import { widthOfLine, wrapLine } from '../../../src/app/tui/line.ts';
+import { widthOfLine, wrapLine } from '../../../src/app/text/line.ts';
 import type { DiffView, Size } from '../../../src/app/tui/scene.ts';
 import { halved, healthy, noLeader, told, twoLeaders, writing } from './story.ts';
 

@@ -1,11 +1,11 @@
 // `watch` on a simulated cluster under a load, and a record of the writes that owes nothing to replab's observers:
 // it comes from the answers to clients, and from reading the disks.
-import { PlayCluster } from '../../../src/app/play/cluster.ts';
-import type { PlayCommand } from '../../../src/app/play/command.ts';
-import { readData } from '../../../src/app/play/disks.ts';
-import { PlayOperator } from '../../../src/app/play/operator.ts';
-import type { Setup } from '../../../src/app/play/setup.ts';
-import { Traffic } from '../../../src/app/play/traffic.ts';
+import { PlayCluster } from '../../../src/app/labs/playground/cluster.ts';
+import type { PlayCommand } from '../../../src/app/labs/playground/command.ts';
+import { readData } from '../../../src/app/labs/playground/disks.ts';
+import { PlayOperator } from '../../../src/app/labs/playground/operator.ts';
+import type { Setup } from '../../../src/app/labs/playground/setup.ts';
+import { Traffic } from '../../../src/app/labs/playground/traffic.ts';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { told } from './story.ts';

@@ -4,7 +4,7 @@ import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.
 import { linksOf } from '../../../src/model/link-endpoint.ts';
 import { parsePosition } from '../../../src/replication/log/position.ts';
 import type { ViewName } from '../../../src/app/text/view-names.ts';
-import { plainPainter, type Painter } from '../../../src/app/tui/line.ts';
+import { plainPainter, type Painter } from '../../../src/app/text/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { DiffView, Size } from '../../../src/app/tui/scene.ts';
 import { at, node, sample, silent, type ClusterSample } from '../../cluster/client/sample.ts';

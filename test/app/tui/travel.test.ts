@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Observation } from '../../../src/app/observe/observation.ts';
 import type { PassingMessage } from '../../../src/cluster/recording/traffic.ts';
-import { lineText } from '../../../src/app/tui/line.ts';
+import { lineText } from '../../../src/app/text/line.ts';
 import { LiveMotion } from '../../../src/app/tui/live-motion.ts';
 import { layLinks } from '../../../src/app/tui/picture/lanes.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { paragraph, proseLines } from '../../../src/app/tui/lab/prose.ts';
-import { lineText, safe } from '../../../src/app/tui/line.ts';
+import { paragraph, proseLines } from '../../../src/app/text/prose.ts';
+import { lineText, safe } from '../../../src/app/text/line.ts';
 
 test('prose without blanks breaks by cells, and loses no character', () => {
   expect(paragraph('名前の説明ですa', 7, false).map(lineText)).toEqual(['名前の', '説明で', 'すa']);

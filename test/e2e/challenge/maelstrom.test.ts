@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import type { ChallengeFigures } from '../../../src/app/challenges/result.ts';
+import type { ChallengeFigures } from '../../../src/app/labs/challenges/result.ts';
 import { markOf } from '../../../src/cluster/state/cluster-record.ts';
 import { listMarked } from '../../../src/cluster/os/process-identity.ts';
 import { longLimit } from '../../support/limits.ts';

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
-import { openLab } from '../../../src/app/lab/catalogue.ts';
-import { tourLabs } from '../../../src/app/lab/course/syllabus.ts';
-import { blocksOf } from '../../../src/app/lab/lab.ts';
+import { openLab } from '../../../src/app/labs/catalogue.ts';
+import { tourLabs } from '../../../src/app/labs/course/syllabus.ts';
+import { blocksOf } from '../../../src/app/labs/lab.ts';
 
 /** Notation that a new learner cannot read, and that the tour does not explain. */
 const innerWords: Readonly<Record<string, RegExp>> = {

@@ -5,7 +5,7 @@ import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/error
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';
 import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
-import { verdictOfExit } from '../../lab/verdict.ts';
+import { verdictOfExit } from '../../labs/verdict.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';
 import { type Output, printError } from '../output.ts';

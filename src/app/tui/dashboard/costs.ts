@@ -2,7 +2,7 @@
 import { count } from '../../../lib/text.ts';
 import { freshComparisonMs, measureComparisonAge } from '../../../model/snapshot.ts';
 import { ordinaryLagMs } from '../../../replication/status/observer.ts';
-import type { Line, Span } from '../line.ts';
+import type { Line, Span } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 import { writesPerSecond } from '../write-history.ts';
 import { describeFailover } from './failover-cost.ts';

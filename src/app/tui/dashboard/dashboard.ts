@@ -7,7 +7,7 @@
  * everything about the present comes from one snapshot, and the graphs from those before it.
  */
 import type { FaultView } from '../../../model/snapshot.ts';
-import type { Line } from '../line.ts';
+import type { Line } from '../../text/line.ts';
 import type { Scene, Size } from '../scene.ts';
 import { body, type View } from '../view.ts';
 import { drawEvent } from '../views/events.ts';

@@ -1,7 +1,7 @@
 import { joinWithAnd, someOf } from '../../../lib/text.ts';
 import type { Heir } from '../../../replication/status/mode-picture.ts';
 import { ordinaryLagMs } from '../../../replication/status/observer.ts';
-import type { Span } from '../line.ts';
+import type { Span } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 import { findLeader, findSilentLeader, formatCount, measureLag } from './lag.ts';
 

@@ -12,7 +12,7 @@ import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import { findMark, placeMarks } from '../event-marks.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs, maxBuckets } from '../history.ts';
-import type { Line, Paint, Span } from '../line.ts';
+import type { Line, Paint, Span } from '../../text/line.ts';
 import type { Scene, Size } from '../scene.ts';
 import { peakOf } from '../sparkline.ts';
 import { rule } from '../views/rule.ts';

@@ -1,7 +1,7 @@
 /** The costs of several leaders. The observer gives the figures; older recordings lack them. */
 import { count } from '../../../lib/text.ts';
 import type { ConflictReport } from '../../../replication/status/observer.ts';
-import type { Span } from '../line.ts';
+import type { Span } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 import { formatCount, sketchOf } from './lag.ts';
 

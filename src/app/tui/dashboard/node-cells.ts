@@ -3,7 +3,7 @@ import { wholeUnits } from '../../../lib/duration.ts';
 import { describeSilence, freshComparisonMs, type NodeView } from '../../../model/snapshot.ts';
 import { ordinaryLagMs, type Comparison } from '../../../replication/status/observer.ts';
 import { hasSteadyWrites } from '../history.ts';
-import { safe, spanText, type Span } from '../line.ts';
+import { safe, spanText, type Span } from '../../text/line.ts';
 import { roundMissed, type MissedWrites } from '../missed-writes.ts';
 import { roleOf } from '../node-words.ts';
 import type { Scene } from '../scene.ts';

@@ -12,7 +12,7 @@ import { pluralOf } from '../../../lib/text.ts';
 import type { FaultView, NodeView } from '../../../model/snapshot.ts';
 import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import { bucketMs } from '../history.ts';
-import { beside, fit, safe, spanText, widthOf, widthOfLine, type Line, type Span } from '../line.ts';
+import { beside, fit, safe, spanText, widthOf, widthOfLine, type Line, type Span } from '../../text/line.ts';
 import type { Scene, Size } from '../scene.ts';
 import { visibleNodes, windowAround } from '../selection.ts';
 import { peakOf } from '../sparkline.ts';

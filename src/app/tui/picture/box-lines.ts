@@ -6,7 +6,7 @@ import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts'
 import { isClientEndpoint } from '../../../model/link-endpoint.ts';
 import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
 import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
-import { lineText, widthOf, widthOfLine, wrapLine, type Line, type Span } from '../line.ts';
+import { lineText, widthOf, widthOfLine, wrapLine, type Line, type Span } from '../../text/line.ts';
 import { shortBytes } from '../node-words.ts';
 import { findAuthor, type PictureStory, type StoryKey, type StoryNode } from './story.ts';
 import { showText, showSiblings } from './words.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
-import { widthOf } from '../line.ts';
+import { widthOf } from '../../text/line.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
 import { showText, showSiblings } from './words.ts';
 

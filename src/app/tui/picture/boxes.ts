@@ -1,6 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import type { Canvas } from '../canvas.ts';
-import { clipLine, fit, spanText, widthOf, widthOfLine, type Line, type Paint } from '../line.ts';
+import { clipLine, fit, spanText, widthOf, widthOfLine, type Line, type Paint } from '../../text/line.ts';
 import { showState } from '../node-words.ts';
 import {
   describeCopy,

@@ -3,7 +3,7 @@ import { isList } from '../../../verify/history/value.ts';
 import { listKeysOf, listTexts, findWritten } from '../../observe/anomalies.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { Canvas } from '../canvas.ts';
-import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
+import { clipLine, spanText, widthOfLine, type Line, type Span } from '../../text/line.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { NodeAnswer } from '../../../cluster/recording/traffic.ts';
 import { listTries } from '../../observe/motion/happenings.ts';

@@ -1,5 +1,5 @@
 import { count } from '../../../lib/text.ts';
-import { spanText, widthOf, type Line, type Span } from '../line.ts';
+import { spanText, widthOf, type Line, type Span } from '../../text/line.ts';
 import { countBehind, formatBehind } from './box-lines.ts';
 import type { PictureStory, StoryNode } from './story.ts';
 

@@ -1,6 +1,6 @@
 import type { Canvas } from '../canvas.ts';
 import type { Glyphs } from '../glyphs.ts';
-import { widthOf, clip, type Paint } from '../line.ts';
+import { widthOf, clip, type Paint } from '../../text/line.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureLink } from './links.ts';
 

@@ -2,7 +2,7 @@ import type { ShapePart } from '../../../faults/shape.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { copyClasses } from '../../../replication/messages/message-class.ts';
-import type { Paint } from '../line.ts';
+import type { Paint } from '../../text/line.ts';
 import { shortBytes } from '../node-words.ts';
 import { eachShard } from '../../../model/shard-view.ts';
 import type { LinkLoads, LinkToken } from './travel.ts';

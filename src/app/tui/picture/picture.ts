@@ -1,7 +1,7 @@
 import { compareText, count } from '../../../lib/text.ts';
 import type { Observation } from '../../observe/observation.ts';
 import { Canvas } from '../canvas.ts';
-import { clipLine, wrapLine, type Line } from '../line.ts';
+import { clipLine, wrapLine, type Line } from '../../text/line.ts';
 import type { Size } from '../scene.ts';
 import type { PictureMoment } from '../slow-motion.ts';
 import { fillMoment } from './travel-frame.ts';

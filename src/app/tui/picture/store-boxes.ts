@@ -1,7 +1,7 @@
 /** The stores that `sink` fills stand as boxes below the nodes, in a step that has changed one of them. */
 import { compareText, count } from '../../../lib/text.ts';
 import { Canvas } from '../canvas.ts';
-import { clipLine, fit, widthOf, type Line } from '../line.ts';
+import { clipLine, fit, widthOf, type Line } from '../../text/line.ts';
 import type { PictureStory } from './story.ts';
 import { showText } from './words.ts';
 

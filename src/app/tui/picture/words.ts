@@ -2,7 +2,7 @@ import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
-import { clip, clipStart, safe, widthOf } from '../line.ts';
+import { clip, clipStart, safe, widthOf } from '../../text/line.ts';
 import type { PictureStory } from './story.ts';
 
 type TextStyle = Pick<PictureStory, 'ascii' | 'glyphs'>;

@@ -1,5 +1,5 @@
 import { countUntil, describeOperationAt } from '../../report/replayed-run.ts';
-import { clip, safe, type Line, type Span } from '../line.ts';
+import { clip, safe, type Line, type Span } from '../../text/line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { ReplayView, Scene, Size } from '../scene.ts';
 import { passes } from '../selection.ts';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { placeMarks } from '../event-marks.ts';
-import { justify, safe, widthOfLine, type Line, type Span } from '../line.ts';
+import { justify, safe, widthOfLine, type Line, type Span } from '../../text/line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { ReplayView, Scene } from '../scene.ts';
 import { quietEdgeMs } from './playback.ts';

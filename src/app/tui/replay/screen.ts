@@ -1,6 +1,6 @@
 import type { ReplayResult } from '../../commands/command.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
-import { painterOf } from '../painter.ts';
+import { painterOf } from '../../text/painter.ts';
 import { Renderer } from '../renderer.ts';
 import type { KeyEffect } from '../view-state.ts';
 import { Player } from './player.ts';

@@ -6,7 +6,7 @@ import {
   formatDecidingTime,
 } from '../../text/conflict-text.ts';
 import { quoted } from '../../text/quoted.ts';
-import { clip, safe, type Line, type Span } from '../line.ts';
+import { clip, safe, type Line, type Span } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 import { padCells } from '../../../lib/cells.ts';
 

@@ -1,6 +1,6 @@
 import type { ClusterDiff, KeyValues } from '../../../cluster/client/diff-cluster.ts';
 import { count, someOf } from '../../../lib/text.ts';
-import { clip, fit, safe, widthOf, type Line } from '../line.ts';
+import { clip, fit, safe, widthOf, type Line } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
 import { rule } from './rule.ts';

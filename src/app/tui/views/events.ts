@@ -1,7 +1,7 @@
 import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import { eventRows, rowText, type EventRow } from '../event-rows.ts';
-import { widthOfLine, wrapLine, type Line, type Span } from '../line.ts';
+import { widthOfLine, wrapLine, type Line, type Span } from '../../text/line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';
 import { body, type ViewBody, type View } from '../view.ts';

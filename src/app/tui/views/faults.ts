@@ -1,6 +1,6 @@
 import type { FaultView } from '../../../model/snapshot.ts';
 import { hitText } from '../../text/fault-text.ts';
-import { safe, widthOfLine, type Line, type Span } from '../line.ts';
+import { safe, widthOfLine, type Line, type Span } from '../../text/line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene } from '../scene.ts';
 import { describeTrapState, listTrapBlindSpots } from '../../../model/trap-words.ts';

@@ -1,4 +1,4 @@
-import type { Line, Span } from '../line.ts';
+import type { Line, Span } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 
 /** The groups of nodes that still reach each other: `{n1 n2} ✕ {n3}`. */

@@ -3,7 +3,7 @@ import { compareText, count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
 import { countDifferences, describeReference } from '../../text/diff-text.ts';
-import { safe, type Line, type Span } from '../line.ts';
+import { safe, type Line, type Span } from '../../text/line.ts';
 import { listOperations } from '../replay/operations.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';

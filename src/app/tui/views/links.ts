@@ -1,7 +1,7 @@
 import type { LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { isClientEndpoint, type LinkEndpoint } from '../../../model/link-endpoint.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { fit, widthOf, type Line, type Paint, type Span } from '../line.ts';
+import { fit, widthOf, type Line, type Paint, type Span } from '../../text/line.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import { isSlow, shortBytes } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';

@@ -4,7 +4,7 @@ import { stampContents } from '../../observe/observe-cluster.ts';
 import { markOldValues } from '../../observe/old-values.ts';
 import type { Observation } from '../../observe/observation.ts';
 import { hasSteadyWrites } from '../history.ts';
-import type { Line } from '../line.ts';
+import type { Line } from '../../text/line.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';

@@ -5,7 +5,7 @@ import { isOneOf } from '../../../replication/events/event.ts';
 import { eventRows } from '../event-rows.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs } from '../history.ts';
-import { safe, type Line, type Span } from '../line.ts';
+import { safe, type Line, type Span } from '../../text/line.ts';
 import { shownReplicaOf } from '../../text/replica-columns.ts';
 import { cellOf, roleOf, shortBytes, sinceUp, wireOf } from '../node-words.ts';
 import type { Scene } from '../scene.ts';

@@ -1,6 +1,6 @@
 import type { NodeView } from '../../../model/snapshot.ts';
 import { bucketMs } from '../history.ts';
-import { beside, widthOfLine, type Line, type Span } from '../line.ts';
+import { beside, widthOfLine, type Line, type Span } from '../../text/line.ts';
 import { screenColumnsOf } from '../../text/replica-columns.ts';
 import { cellOf, roleOf, shortBytes, wireOf } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';

@@ -1,7 +1,7 @@
 import type { PlacedKey } from '../../../cluster/client/diff-cluster.ts';
 import { someOf } from '../../../lib/text.ts';
 import { nameVersion } from '../../../replication/requests/request.ts';
-import { safe, type Line, type Span, widthOf } from '../line.ts';
+import { safe, type Line, type Span, widthOf } from '../../text/line.ts';
 import type { Scene } from '../scene.ts';
 import { tableLines, type Column } from '../table.ts';
 

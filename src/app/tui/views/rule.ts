@@ -1,5 +1,5 @@
 import type { Glyphs } from '../glyphs.ts';
-import { widthOf, type Line } from '../line.ts';
+import { widthOf, type Line } from '../../text/line.ts';
 
 /** The line that begins a section: `── events ─────────`. */
 export function rule(title: string, width: number, { rule: dash }: Glyphs): Line {

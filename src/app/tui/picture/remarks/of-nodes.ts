@@ -1,7 +1,7 @@
 import { count, beginSentence } from '../../../../lib/text.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { isAcknowledgedWrite } from '../../../observe/anomalies.ts';
-import { safe } from '../../line.ts';
+import { safe } from '../../../text/line.ts';
 import { isOrdinaryLag } from '../../ordinary-lag.ts';
 import type { PictureStory } from '../story.ts';
 import { tellFailure, tellLostWrite, tellStaleRead } from './of-operations.ts';

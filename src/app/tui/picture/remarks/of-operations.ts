@@ -12,7 +12,7 @@ import {
   listTexts,
 } from '../../../observe/anomalies.ts';
 import { identifyCopy, listHomeCopies, type SeenOperation } from '../../../observe/observation.ts';
-import { safe } from '../../line.ts';
+import { safe } from '../../../text/line.ts';
 import { sortByHarm } from '../../worst-news.ts';
 import type { PictureStory } from '../story.ts';
 import { describeErrorCode, showText, isRefusal } from '../words.ts';
