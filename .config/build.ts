@@ -31,7 +31,7 @@ const entryPoints: Readonly<Record<string, string>> = {
   library: 'src/app/library/index.ts',
   sim: 'src/verify/sim/worker.ts',
   check: 'src/app/commands/shared/check-worker.ts',
-  spawn: 'src/app/programs/processes/spawn-worker.ts',
+  spawn: 'src/app/commands/shared/program/spawn-worker.ts',
   reaper: 'src/app/processes/reaper.ts',
   // The precompiled scripts load it by this name.
   execa: 'execa',

@@ -23,7 +23,7 @@ const areas: Readonly<Record<string, Area>> = {
   },
   programs: {
     files: [
-      '{app/commands/testing,app/library,app/programs,app/project,statements,verify/datasets,verify/traces,wire}/**/*',
+      '{app/testing/commands,app/library,app/testing,app/commands/shared/project,statements,app/testing/sweep/datasets,app/testing/sweep/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
       'e2e/{as-app,baseline,closed-ports,datasets,drill,drill-failovers,drill-lose-reply,drill-upstream,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',

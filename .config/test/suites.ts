@@ -42,7 +42,7 @@ const slowUnits: readonly string[] = [
   'test/node/store/twins.test.ts',
   'test/replication/multi-leader/types.test.ts',
   'test/verify/sim/replay.test.ts',
-  'test/verify/traces/rules.test.ts',
+  'test/app/testing/sweep/traces/rules.test.ts',
   'test/wire/postgres/server.test.ts',
 ];
 

@@ -28,7 +28,7 @@ import { splitWords } from '../../src/lib/shell-words.ts';
 import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
 import { parse } from '../../src/cluster/client/expectation/ast.ts';
 import { evaluate } from '../../src/cluster/client/expectation/evaluate.ts';
-import { locateAccepted } from '../../src/app/programs/accepted.ts';
+import { locateAccepted } from '../../src/app/testing/accepted.ts';
 import { writeStarter } from '../../src/app/labs/commands/challenge/starter.ts';
 import { tempDir } from '../support/until.ts';
 import { findEngine } from '../../src/engines/engines.ts';

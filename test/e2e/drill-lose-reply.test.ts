@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { DrillReport } from '../../src/app/programs/drill/result.ts';
+import type { DrillReport } from '../../src/app/testing/drill/result.ts';
 import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import { expectSample } from '../house/samples.ts';
 import { atEnd, enterTempDir } from '../support/until.ts';

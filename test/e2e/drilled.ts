@@ -1,4 +1,4 @@
-import type { DrillReport } from '../../src/app/programs/drill/result.ts';
+import type { DrillReport } from '../../src/app/testing/drill/result.ts';
 import type { shell } from './replab.ts';
 import { sendRequest } from './served.ts';
 

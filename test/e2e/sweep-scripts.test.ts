@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { labelRun, type RunJudgement } from '../../src/app/programs/sweep/result.ts';
+import { labelRun, type RunJudgement } from '../../src/app/testing/sweep/result.ts';
 import { installed } from '../support/installed.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';

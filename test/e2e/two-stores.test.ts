@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { labelRun, type RunJudgement } from '../../src/app/programs/sweep/result.ts';
+import { labelRun, type RunJudgement } from '../../src/app/testing/sweep/result.ts';
 import { installed } from '../support/installed.ts';
 import { longLimit } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';

@@ -95,8 +95,8 @@ export const folders: Readonly<Record<string, Folder>> = {
     from: [
       'app/text',
       'app/labs/challenges',
-      'app/programs',
-      'app/project',
+      'app/testing',
+      'app/commands/shared/project',
       'cluster/init',
       'app/report',
       'app/page',
@@ -125,7 +125,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
     packages: ['valibot'],
   },
-  'app/programs': {
+  'app/testing': {
     from: [
       'app/page',
       'cluster/recording',
@@ -135,13 +135,16 @@ export const folders: Readonly<Record<string, Folder>> = {
       'cluster/proxy',
       ...kinds,
       ...clusterBase,
-      'verify/traces',
-      'verify/datasets',
+      'app/testing/sweep/traces',
+      'app/testing/sweep/datasets',
       ...model,
     ],
     packages: ['yaml'],
   },
-  'app/project': { from: ['cluster/init', ...kinds, ...clusterBase, 'lib'], packages: ['yaml'] },
+  'app/commands/shared/project': {
+    from: ['cluster/init', ...kinds, ...clusterBase, 'lib'],
+    packages: ['yaml'],
+  },
   'app/report': {
     from: [
       'app/page',
@@ -204,8 +207,8 @@ export const folders: Readonly<Record<string, Folder>> = {
   'verify/sim': { from: model },
   'verify/challenges': { from: ['verify/checkers', 'verify/workloads', 'verify/history', 'lib'], pure: true },
   'verify/checkers': { from: ['verify/history', 'replication', 'lib'], pure: true },
-  'verify/traces': { from: ['verify/datasets', 'statements', 'model'], pure: true },
-  'verify/datasets': { from: ['statements', 'model', 'replication', 'lib'], pure: true },
+  'app/testing/sweep/traces': { from: ['app/testing/sweep/datasets', 'statements', 'model'], pure: true },
+  'app/testing/sweep/datasets': { from: ['statements', 'model', 'replication', 'lib'], pure: true },
   'verify/workloads': { from: ['verify/history', 'lib'], pure: true },
   'verify/history': { from: ['lib'], pure: true },
   snapshot: { from: ['faults', 'model', 'replication', 'lib'], pure: true },

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReviewedReads } from '../../../src/app/programs/run/accept-reads.ts';
+import type { ReviewedReads } from '../../../src/app/testing/run/accept-reads.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 

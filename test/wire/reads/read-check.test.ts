@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { usesPgCursor } from '../../../src/wire/postgres/reads/repeatable.ts';
-import { describeReads } from '../../../src/app/programs/run/read-report-text.ts';
-import { judgeReadReport } from '../../../src/app/programs/run/read-verdict.ts';
+import { describeReads } from '../../../src/app/testing/run/read-report-text.ts';
+import { judgeReadReport } from '../../../src/app/testing/run/read-verdict.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { CommitLedger } from '../../../src/wire/reads/ledger.ts';
 import { ReadCheck } from '../../../src/wire/reads/read-check.ts';

@@ -4,7 +4,7 @@ import { secondStoreWords } from '../../../engines/engine-names.ts';
 import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
-import { isSchemeOf, readScheme } from '../../project/connection-strings.ts';
+import { isSchemeOf, readScheme } from '../shared/project/connection-strings.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
 import { splitLogin, urlFormats, urlParts, type UrlPart } from './url-formats.ts';
 

@@ -12,16 +12,16 @@ import { findEngineOf } from '../../../engines/engine-names.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { prepareRestriction } from '../../programs/processes/restricted-spawn.ts';
+import { prepareRestriction } from '../shared/program/restricted-spawn.ts';
 import {
   describeClosedPorts,
   describeUnreplaced,
   findSharedPorts,
   listClosedPorts,
   listHarmful,
-} from '../../project/closed-ports.ts';
-import { readProjectFiles, type Launch } from '../../project/launch.ts';
-import { findHazards } from '../../project/wrong-database.ts';
+} from '../shared/project/closed-ports.ts';
+import { readProjectFiles, type Launch } from '../shared/project/launch.ts';
+import { findHazards } from '../shared/project/wrong-database.ts';
 import type { Context } from '../command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { isChecked } from './check-option.ts';

@@ -3,8 +3,8 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { watchProgramCalls } from '../../../cluster/state/program-calls.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
-import { adviseOnConnecting } from '../../programs/stores.ts';
-import { awaitUserProgram, startUserProgram } from '../../programs/user-program.ts';
+import { adviseOnConnecting } from '../../testing/stores.ts';
+import { awaitUserProgram, startUserProgram } from '../shared/program/user-program.ts';
 import type { Context } from '../command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';

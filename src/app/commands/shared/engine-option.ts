@@ -3,7 +3,7 @@ import type { EngineMode, Installation } from '../../../cluster/servers/kind.ts'
 import { formatChoice, readChoice } from '../../../cluster/servers/server-choice.ts';
 import { engineWords, findEngineByAlias, findEngineOf } from '../../../engines/engine-names.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
-import { foreignServers } from '../../project/variable-names.ts';
+import { foreignServers } from './project/variable-names.ts';
 import { notOneOf, UsageError } from '../params.ts';
 import type { Candidate } from './completes.ts';
 

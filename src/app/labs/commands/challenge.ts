@@ -26,7 +26,7 @@ import {
   listBegunFaults,
   type FinishedChallenge,
 } from '../challenges/text.ts';
-import { requireUserProgram } from '../../programs/user-program.ts';
+import { requireUserProgram } from '../../commands/shared/program/user-program.ts';
 
 const workloadNames = maelstromWorkloads.map(({ name }) => name);
 const courseNames = courseChallenges.map(({ name }) => name);

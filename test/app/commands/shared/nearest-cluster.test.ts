@@ -5,7 +5,7 @@ import { upCommand } from '../../../../src/app/commands/clusters/up.ts';
 import { checkGivenOptions, pickModeOptions } from '../../../../src/app/commands/shared/mode-options.ts';
 import { nearestClusters } from '../../../../src/app/commands/shared/nearest-cluster.ts';
 import { expandPreset } from '../../../../src/app/commands/shared/presets.ts';
-import { runProgramCommand } from '../../../../src/app/commands/testing/run.ts';
+import { runProgramCommand } from '../../../../src/app/testing/commands/run.ts';
 import { requireKind } from '../../../../src/engines/engines.ts';
 import { nodesUpTo } from '../../../../src/model/regions.ts';
 
