@@ -9,7 +9,10 @@ export interface BrowserBundle {
 
 /** Bundles the script and the style that each page of a report contains. */
 export function buildPage(root: string): Promise<BrowserBundle> {
-  return bundleForBrowser(root, ['src/app/page/browser/main.ts', 'src/app/page/browser/page.css']);
+  return bundleForBrowser(root, [
+    'src/app/report/page/browser/main.ts',
+    'src/app/report/page/browser/page.css',
+  ]);
 }
 
 export async function bundleForBrowser(

@@ -25,14 +25,14 @@ const dist = join(root, 'dist');
 
 /** Name in dist/ → the module that a process or thread starts with. These share chunks, and load only those that they use. */
 const entryPoints: Readonly<Record<string, string>> = {
-  cli: 'src/app/cli/main.ts',
+  cli: 'src/app/main/cli.ts',
   // `cli` loads it; a name of its own lets tests run command lines with it in their own process.
   execute: 'src/app/cli/execute.ts',
-  library: 'src/app/library/index.ts',
+  library: 'src/app/main/library/index.ts',
   sim: 'src/verify/sim/worker.ts',
   check: 'src/app/commands/shared/check-worker.ts',
   spawn: 'src/app/commands/shared/program/spawn-worker.ts',
-  reaper: 'src/app/processes/reaper.ts',
+  reaper: 'src/app/main/processes/reaper.ts',
   // The precompiled scripts load it by this name.
   execa: 'execa',
 };
@@ -48,7 +48,7 @@ const core = [
 const deferred = [
   'src/app/cli/called-as.ts',
   'src/app/cli/meant.ts',
-  'src/app/cli/show.ts',
+  'src/app/watch/commands/show.ts',
   'src/app/cli/topics.ts',
   'src/cluster/control/errors/error-table.ts',
   'src/cluster/state/leftovers.ts',

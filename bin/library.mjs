@@ -6,7 +6,7 @@ const refusal = whyTooOld() || whyNotBuilt();
 if (refusal !== null) throw new Error(refusal);
 
 // Not `await import`: `require('replab')` works only where no module waits.
-const library = /** @type {typeof import('../src/app/library/index.ts')} */ (
+const library = /** @type {typeof import('../src/app/main/library/index.ts')} */ (
   createRequire(import.meta.url)('../dist/library.js')
 );
 export const { Cluster, ReplabError } = library;

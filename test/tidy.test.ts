@@ -25,10 +25,10 @@ describe('folders', () => {
     for (const [path, imported] of listLocalImports(source)) {
       const folder = /^src\/app\/commands\/([^/]+)\//.exec(imported)?.[1];
       const isCommand = /^src\/app\/commands\/(?!shared\/)/.test(path);
-      const mayShare = folder === 'shared' && !path.startsWith('src/app/tui/');
+      const mayShare = folder === 'shared' && !path.startsWith('src/app/watch/');
       if (folder !== undefined && !isCommand && !mayShare) breaches.push(`${path} -> ${imported}`);
     }
-    expect(listLocalImports(source)).toContainEqual(['src/app/tui/keys.ts', 'src/app/text/view-names.ts']);
+    expect(listLocalImports(source)).toContainEqual(['src/app/watch/keys.ts', 'src/app/text/view-names.ts']);
     expect(breaches).toEqual([]);
   });
 

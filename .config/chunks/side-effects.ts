@@ -9,7 +9,7 @@ import { transform } from 'esbuild';
  * CommonJS is one large statement, so it must be here too. An item covers each path that begins with it.
  */
 const harmless: readonly string[] = [
-  'src/app/library/cluster.ts',
+  'src/app/main/library/cluster.ts',
   ...[
     '@alcalzone/ansi-tokenize/build/ansiCodes.js',
     '@sec-ant/readable-stream/dist/ponyfill/asyncIterator.js',

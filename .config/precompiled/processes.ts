@@ -14,7 +14,7 @@ export const observers = [
 export const processes: readonly Precompiled[] = [
   {
     name: 'supervisor',
-    source: 'src/app/processes/supervisor.ts',
+    source: 'src/app/main/processes/supervisor.ts',
     core: ['src/cluster/supervisor/supervisor.ts', 'src/modes/modes.ts'],
     deferred: [
       ...observers,
@@ -52,6 +52,6 @@ export const processes: readonly Precompiled[] = [
       'src/replication/single-leader/replica/snapshot-sender.ts',
     ],
   },
-  { name: 'load', source: 'src/app/processes/load.ts' },
+  { name: 'load', source: 'src/app/main/processes/load.ts' },
   { name: 'sql-trial', source: 'src/node/store/time-limit/main.ts' },
 ];

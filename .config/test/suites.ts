@@ -20,9 +20,9 @@ export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e', Patterns>> = {
 
 /** Unit tests are quick, except those that need a browser, start many processes or try many random cases. */
 const slowUnits: readonly string[] = [
-  'test/app/page/browser.test.ts',
-  'test/app/library/cluster.test.ts',
-  'test/app/tui/frames.test.ts',
+  'test/app/report/page/browser.test.ts',
+  'test/app/main/library/cluster.test.ts',
+  'test/app/watch/frames.test.ts',
   'test/releases/accepted-results.test.ts',
   'test/releases/interface.test.ts',
   'test/releases/stored.test.ts',

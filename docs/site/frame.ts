@@ -1,6 +1,6 @@
 /** What every page of the site has, be it the manual, a lab or the playground: the icon, the link preview and the header. */
 import { createHash } from 'node:crypto';
-import { joinMarkup, tag } from '../../src/app/page/markup.ts';
+import { joinMarkup, tag } from '../../src/app/report/page/markup.ts';
 
 /** A leader above its two followers. */
 const icon =

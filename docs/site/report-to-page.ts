@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChallengeOfLab } from '../../src/app/labs/course/lab-challenge.ts';
 import type { Lab } from '../../src/app/labs/lab.ts';
-import { escapeMarkup, tag } from '../../src/app/page/markup.ts';
+import { escapeMarkup, tag } from '../../src/app/report/page/markup.ts';
 import { examples } from '../../src/app/labs/playground/examples.ts';
 import { adoptPage, replacePart, writeHead, writeHeader } from './frame.ts';
 import { findNextInCourse, findNextInTour, type LabPage } from './lab-pages.ts';

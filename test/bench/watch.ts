@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { openClient } from './load.ts';
-import type { Size } from '../../src/app/tui/scene.ts';
+import type { Size } from '../../src/app/watch/scene.ts';
 import { tryOr } from '../../src/lib/try-or.ts';
 import type { Bench, Target } from './cluster.ts';
 import { repeat, seriesOf, type Figure, type Series } from './measure.ts';

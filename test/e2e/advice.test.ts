@@ -11,7 +11,7 @@ import { newUser, type User, type SaidWithCode } from './advice/user.ts';
 import type { Recipe } from './advice/recipe.ts';
 import { waysOut } from './advice/ways-out.ts';
 import { takeDown } from './replab.ts';
-import { listModesFor } from '../../src/app/commands/mode-help.ts';
+import { listModesFor } from '../../src/app/cli/mode-help.ts';
 import { modeNames } from '../../src/replication/modes.ts';
 
 /**

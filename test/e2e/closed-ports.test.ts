@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { describe, expect, test } from 'vitest';
-import { Cluster } from '../../src/app/library/index.ts';
+import { Cluster } from '../../src/app/main/library/index.ts';
 import { whyNoLandlock } from '../../src/cluster/os/landlock.ts';
 import { enterProject } from '../support/project.ts';
 import { until } from '../support/until.ts';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { drillCommand } from '../../src/app/testing/commands/drill.ts';
-import { Cluster } from '../../src/app/library/index.ts';
+import { Cluster } from '../../src/app/main/library/index.ts';
 import { identify } from '../../src/cluster/os/process-identity.ts';
 import { longLimit } from '../support/limits.ts';
 import { root } from '../support/root.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Client } from '../../src/app/library/index.ts';
+import type { Client } from '../../src/app/main/library/index.ts';
 import { longLimit } from '../support/limits.ts';
 import { wordsOf } from './advice/ways-out.ts';
 import { reusedCluster, type Shell } from './replab.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { loadStyle } from '../../src/app/cli/output.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
-import type { Context } from '../../src/app/commands/command.ts';
+import type { Context } from '../../src/app/cli/command.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/os/process-identity.ts';

@@ -1,16 +1,16 @@
 // @module-tag full
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
-import { Film } from '../../src/app/observe/motion/film.ts';
-import { joinPolls, TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
-import type { Observation } from '../../src/app/observe/observation.ts';
-import { ClusterObserver, observeCluster } from '../../src/app/observe/observe-cluster.ts';
+import { Film } from '../../src/app/watch/observe/motion/film.ts';
+import { joinPolls, TrafficReader } from '../../src/app/watch/observe/motion/seen-traffic.ts';
+import type { Observation } from '../../src/app/watch/observe/observation.ts';
+import { ClusterObserver, observeCluster } from '../../src/app/watch/observe/observe-cluster.ts';
 import { lineText } from '../../src/app/text/line.ts';
-import { LiveMotion } from '../../src/app/tui/live-motion.ts';
-import { drawPicture } from '../../src/app/tui/picture/picture.ts';
-import { motionSpeed, SlowMotion, type PictureMoment } from '../../src/app/tui/slow-motion.ts';
+import { LiveMotion } from '../../src/app/watch/live-motion.ts';
+import { drawPicture } from '../../src/app/watch/picture/picture.ts';
+import { motionSpeed, SlowMotion, type PictureMoment } from '../../src/app/watch/slow-motion.ts';
 import { ReplabError } from '../../src/cluster/control/errors/errors.ts';
-import { listFilmViolations } from '../app/observe/film-properties.ts';
+import { listFilmViolations } from '../app/watch/observe/film-properties.ts';
 import { cluster } from './replab.ts';
 
 async function start(options: string, keys?: readonly string[], details: readonly string[] = []) {

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
-import type { Observation } from '../../src/app/observe/observation.ts';
-import { observeCluster } from '../../src/app/observe/observe-cluster.ts';
+import type { Observation } from '../../src/app/watch/observe/observation.ts';
+import { observeCluster } from '../../src/app/watch/observe/observe-cluster.ts';
 import { lineText } from '../../src/app/text/line.ts';
-import { drawPicture } from '../../src/app/tui/picture/picture.ts';
+import { drawPicture } from '../../src/app/watch/picture/picture.ts';
 import { longLimit } from '../support/limits.ts';
 import { cluster } from './replab.ts';
 

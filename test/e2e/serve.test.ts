@@ -1,7 +1,7 @@
 // @module-tag full
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { Cluster } from '../../src/app/library/index.ts';
+import { Cluster } from '../../src/app/main/library/index.ts';
 import { identify } from '../../src/cluster/os/process-identity.ts';
 import { enterTempDir } from '../support/until.ts';
 import { shell } from './replab.ts';

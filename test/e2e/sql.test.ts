@@ -1,6 +1,6 @@
 // @module-tag full
 import { describe, expect, test } from 'vitest';
-import { Cluster } from '../../src/app/library/index.ts';
+import { Cluster } from '../../src/app/main/library/index.ts';
 import { longLimit } from '../support/limits.ts';
 import { cluster, shell as emptyShell, type Shell } from './replab.ts';
 

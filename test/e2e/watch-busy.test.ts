@@ -3,7 +3,7 @@ import { prepareReplay, type ReplayedRun } from '../../src/app/report/replayed-r
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import { replayEvent, type NodeStates } from '../../src/model/node-states.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { openAt } from '../app/tui/replayed.ts';
+import { openAt } from '../app/watch/replayed.ts';
 import { kindOf } from '../support/kinds.ts';
 import { clusterDirIn } from './remains.ts';
 import { cluster } from './replab.ts';

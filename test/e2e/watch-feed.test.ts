@@ -1,7 +1,7 @@
 import { execaSync } from 'execa';
 import { expect, test } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
-import { follow } from '../../src/app/tui/feed.ts';
+import { follow } from '../../src/app/watch/feed.ts';
 import { bin, cluster } from './replab.ts';
 
 test.for([[['down']], [['down --keep']], [['down', 'up --nodes 1']]])(

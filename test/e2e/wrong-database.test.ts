@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { Cluster } from '../../src/app/library/index.ts';
+import { Cluster } from '../../src/app/main/library/index.ts';
 import { enterProject } from '../support/project.ts';
 import { atEnd } from '../support/until.ts';
 import { startOwnDatabase } from './own-database.ts';

@@ -29,7 +29,7 @@ const records = ['verify/challenges', 'verify/checkers', 'verify/workloads', 've
  * downward only, so every folder is listed above all folders it may import.
  */
 export const folders: Readonly<Record<string, Folder>> = {
-  'app/library': {
+  'app/main/library': {
     from: [
       'app/cli',
       'app/commands',
@@ -43,17 +43,17 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
   },
   'app/cli': {
-    from: ['app/tui', 'app/labs', 'app/commands', 'app/text', 'engines', ...clusterBase, 'lib'],
+    from: ['app/watch', 'app/labs', 'app/commands', 'app/text', 'engines', ...clusterBase, 'lib'],
     packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer', 'yaml'],
   },
-  'app/tui': {
+  'app/watch': {
     from: [
       'app/labs',
-      'app/observe',
+      'app/watch/observe',
       'app/commands',
       'app/text',
       'app/report',
-      'app/page',
+      'app/report/page',
       'cluster/recording',
       'cluster/client',
       ...kinds,
@@ -66,11 +66,11 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/labs': {
     from: [
-      'app/observe',
+      'app/watch/observe',
       'app/commands',
       'app/text',
       'app/report',
-      'app/page',
+      'app/report/page',
       'cluster/recording',
       'cluster/client',
       ...kinds,
@@ -79,7 +79,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
     packages: ['marked', 'valibot', 'yaml'],
   },
-  'app/observe': {
+  'app/watch/observe': {
     from: [
       'app/report',
       'modes',
@@ -99,7 +99,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/commands/shared/project',
       'cluster/init',
       'app/report',
-      'app/page',
+      'app/report/page',
       'cluster/recording',
       'cluster/supervisor',
       'cluster/load',
@@ -127,7 +127,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/testing': {
     from: [
-      'app/page',
+      'app/report/page',
       'cluster/recording',
       'cluster/supervisor',
       'cluster/client',
@@ -147,7 +147,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/report': {
     from: [
-      'app/page',
+      'app/report/page',
       'cluster/recording',
       'cluster/load',
       'cluster/client',
@@ -158,11 +158,11 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
   },
   'app/labs/playground': {
-    from: ['app/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],
+    from: ['app/report/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],
     packages: ['jsonata'],
   },
-  'app/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
-  'app/processes': {
+  'app/report/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
+  'app/main/processes': {
     from: ['modes', 'engines', 'cluster/supervisor', 'cluster/load', 'cluster/proxy', ...clusterBase, 'lib'],
   },
   modes: { from: ['engines', 'cluster/load', ...contracts, 'verify/workloads'], packages: ['valibot'] },

@@ -16,8 +16,8 @@ const snapshots: readonly (readonly [file: string, type: string, shape: ValueSha
     'SingleLeaderSnapshot',
     snapshotShape('single-leader', createServerFields('byte', [])),
   ],
-  ['app/library/snapshots.ts', 'MultiLeaderSnapshot', snapshotShape('multi-leader')],
-  ['app/library/snapshots.ts', 'LeaderlessSnapshot', snapshotShape('leaderless')],
+  ['app/main/library/snapshots.ts', 'MultiLeaderSnapshot', snapshotShape('multi-leader')],
+  ['app/main/library/snapshots.ts', 'LeaderlessSnapshot', snapshotShape('leaderless')],
   [
     'modes/multi-leader/servers/view.ts',
     'MeshSnapshot',

@@ -1,6 +1,6 @@
 import MiniSearch, { type SearchResult } from 'minisearch';
 import { stemmer } from 'stemmer';
-import { joinMarkup, tag, type Markup } from '../../../src/app/page/markup.ts';
+import { joinMarkup, tag, type Markup } from '../../../src/app/report/page/markup.ts';
 import type { Section } from './section.ts';
 
 declare const siteSections: readonly Section[];

@@ -1,4 +1,4 @@
-import type { DocumentResult } from '../commands/command.ts';
+import type { DocumentResult } from './command.ts';
 import { describeError, exitCodeOf, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import {
   exitCodes,

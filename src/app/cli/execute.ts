@@ -7,7 +7,7 @@ import type {
   LabRequest,
   CommandResult,
   PrintedError,
-} from '../commands/command.ts';
+} from './command.ts';
 import { existsSync } from 'node:fs';
 import { hideInJson, hidePasswords } from '../../lib/url-password.ts';
 import { commands, type CommandName } from '../commands/commands.ts';
@@ -31,7 +31,7 @@ import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';
 import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
-import type { UsedOptionsFile } from './options-file.ts';
+import type { UsedOptionsFile } from '../commands/clusters/options-file.ts';
 import type { ParsedCommand } from './parse.ts';
 import { logCommandLine, logEndedLine, type RunningLine } from './log-line.ts';
 import { respellOption } from '../commands/line-names.ts';
@@ -107,7 +107,7 @@ class Line {
   }
 
   async welcome(): Promise<number> {
-    const { readWelcome } = await import('./welcome.ts');
+    const { readWelcome } = await import('../main/welcome.ts');
     this.host.out(`${readWelcome(() => this.host.root ?? stateRoot(), await this.helpLayout())}\n`);
     return exitCodes.ok;
   }
@@ -195,7 +195,7 @@ class Line {
       parsed.given['file']?.[0] ?? usual.map(matchExtension).find((name) => existsSync(name)) ?? 'none';
     return path === 'none'
       ? null
-      : (await import('./options-file.ts')).applyOptionsFile(command, parsed, path);
+      : (await import('../commands/clusters/options-file.ts')).applyOptionsFile(command, parsed, path);
   }
 
   private async runInput(

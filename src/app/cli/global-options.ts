@@ -1,4 +1,4 @@
-import type { Command, Option } from '../commands/command.ts';
+import type { Command, Option } from './command.ts';
 
 export type GlobalOption = Pick<Option<unknown>, 'short' | 'placeholder' | 'summary'>;
 

@@ -1,6 +1,6 @@
 import { saveNameFault } from '../../cluster/state/saved-results.ts';
 import { parseDuration, waitable } from '../../lib/duration.ts';
-import type { AnyInput, Command } from '../commands/command.ts';
+import type { AnyInput, Command } from './command.ts';
 import type { Globals } from './host.ts';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 

@@ -1,4 +1,4 @@
-import type { Command, Example, Option } from '../commands/command.ts';
+import type { Command, Example, Option } from './command.ts';
 import { commandNames, commands, groups, type CommandName } from '../commands/commands.ts';
 import type { Style } from '../../lib/style.ts';
 import { readAllTopics } from './topics.ts';
@@ -7,7 +7,7 @@ import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
 import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
-import { groupModeOptions, listModesFor, listWordLimits } from '../commands/mode-help.ts';
+import { groupModeOptions, listModesFor, listWordLimits } from './mode-help.ts';
 import { capitalize, count } from '../../lib/text.ts';
 
 /** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */

@@ -5,7 +5,7 @@ import type {
   ScreenResult,
   ShellResult,
   PrintedError,
-} from '../commands/command.ts';
+} from './command.ts';
 import type { TaskScreen } from '../labs/aid.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output, OutputStreams } from './output.ts';

@@ -5,7 +5,7 @@ import { clusterDir } from '../../cluster/state/state-dir.ts';
 import { appendToCommandLog } from '../../cluster/state/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
-import type { Command } from '../commands/command.ts';
+import type { Command } from './command.ts';
 import { hideSecrets } from '../../lib/command-secrets.ts';
 import { withoutPassword } from '../../lib/url-password.ts';
 

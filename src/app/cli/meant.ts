@@ -1,5 +1,5 @@
 import { findEngineByAlias } from '../../engines/engine-names.ts';
-import type { Command } from '../commands/command.ts';
+import type { Command } from './command.ts';
 import { commandNames } from '../commands/commands.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { closestWord } from '../../lib/closest-word.ts';

@@ -1,4 +1,4 @@
-import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
+import type { DocumentResult, StreamResult, PrintedError } from './command.ts';
 import { briefStyle, plain, type Style } from '../../lib/style.ts';
 import { hasErrorCode, describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand, withoutCluster } from './called-as.ts';

@@ -1,6 +1,6 @@
 import { Command as Parser, CommanderError, Option as Flag } from 'commander';
-import type { AnyInput, Command } from '../commands/command.ts';
-import { UsageError } from '../commands/params.ts';
+import type { AnyInput, Command } from './command.ts';
+import { UsageError } from './params.ts';
 import { ReplabError, usageError } from '../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { meantByExtra, meantByValue, meantOption } from './meant.ts';

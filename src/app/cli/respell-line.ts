@@ -1,9 +1,9 @@
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { describePasted, retypePasted } from '../../lib/pasted.ts';
 import { isUnitOf } from '../../lib/spelling.ts';
-import type { Command } from '../commands/command.ts';
+import type { Command } from './command.ts';
 import { respellOption } from '../commands/line-names.ts';
-import { hasOnlyOwnWords, respell, type Valued } from '../commands/spellings.ts';
+import { hasOnlyOwnWords, respell, type Valued } from './spellings.ts';
 import { globalsOfCommand } from './global-options.ts';
 import { didYouMean } from '../../lib/closest-word.ts';
 

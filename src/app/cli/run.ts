@@ -6,7 +6,7 @@
  * and then fails with `interrupted`. A second Ctrl-C ends the process at once. With `--timeout 10s` it is aborted after
  * 10 s, gets up to 2 s to clean up, and fails with `timeout`.
  */
-import type { AnyInput, Command, Context, CommandResult } from '../commands/command.ts';
+import type { AnyInput, Command, Context, CommandResult } from './command.ts';
 import { exitCodeOf, ReplabError } from '../../cluster/control/errors/errors.ts';
 import { longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';

@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command.ts';
+import type { Command } from './command.ts';
 
 /** `put KEY [VALUE] [options]`. */
 export function usageLine(command: Command): string {

@@ -1,4 +1,4 @@
-import type { Command } from './command.ts';
+import type { Command } from '../cli/command.ts';
 
 /**
  * Each group has the folder of its name. `network` and `machine` share `faults/`, and `run`, `drill` and
@@ -48,7 +48,7 @@ export const commands = {
   url: { group: 'clusters', load: async () => (await import('./clusters/url.ts')).urlCommand },
   env: { group: 'clusters', load: async () => (await import('./clusters/env.ts')).envCommand },
   status: { group: 'status', load: async () => (await import('./status/status.ts')).statusCommand },
-  watch: { group: 'status', load: async () => (await import('./status/watch.ts')).watchCommand },
+  watch: { group: 'status', load: async () => (await import('../watch/commands/watch.ts')).watchCommand },
   report: { group: 'status', load: async () => (await import('./status/report.ts')).reportCommand },
   events: { group: 'status', load: async () => (await import('./status/events.ts')).eventsCommand },
   logs: { group: 'status', load: async () => (await import('./status/logs.ts')).logsCommand },

@@ -1,4 +1,4 @@
-import type { Observation } from '../observe/observation.ts';
+import type { Observation } from '../watch/observe/observation.ts';
 import type { LineFault } from './parse/check-lines.ts';
 import type { TaskWork } from './exercises/task-work.ts';
 import type { LessonDrawer } from './player/lesson.ts';

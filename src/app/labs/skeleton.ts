@@ -1,6 +1,6 @@
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DocumentResult } from '../commands/command.ts';
+import type { DocumentResult } from '../cli/command.ts';
 import { labNames, ownLabs, findLabFile } from '../commands/shared/lab-names.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { replaceUserFile } from '../../cluster/user-files/replace.ts';

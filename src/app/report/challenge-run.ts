@@ -4,7 +4,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import type { JudgedDemand } from '../../verify/challenges/verdict.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isList } from '../../verify/history/value.ts';
-import type { PageRun } from '../page/page-data.ts';
+import type { PageRun } from './page/page-data.ts';
 import { describeClusterRun } from './cluster-run.ts';
 import { buildTimeline, type TimelineRequest } from './timeline.ts';
 import { isolateWitness } from './witness-scene.ts';

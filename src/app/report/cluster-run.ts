@@ -1,7 +1,7 @@
 import type { LoggedCommand } from '../../cluster/state/command-log.ts';
 import { requireKind } from '../../engines/engines.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import type { PageRun } from '../page/page-data.ts';
+import type { PageRun } from './page/page-data.ts';
 import { isNamed } from '../../replication/events/event.ts';
 import { formatWallTime, listFacts } from './facts.ts';
 import { writeRepeatScript } from './script.ts';

@@ -1,6 +1,6 @@
 import { count, someOf, beginSentence } from '../../lib/text.ts';
 import { ranOutOfTime, type CheckedClaim } from '../../verify/checkers/check-report.ts';
-import type { Contradiction } from '../page/page-data.ts';
+import type { Contradiction } from './page/page-data.ts';
 import type { ClaimName } from '../../verify/checkers/checkers.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import type { JudgedHistory } from './judge-histories.ts';

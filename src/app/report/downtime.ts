@@ -10,7 +10,7 @@ import { endsProcess } from '../../model/node-states.ts';
 import { isNamed, isOneOf } from '../../replication/events/event.ts';
 import { shardsOf } from '../../replication/shard.ts';
 import { noLeader } from '../../replication/status/observer.ts';
-import type { TimeRange } from '../page/page-data.ts';
+import type { TimeRange } from './page/page-data.ts';
 import { sayElapsed } from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
 

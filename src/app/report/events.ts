@@ -2,7 +2,7 @@ import { labelEvent } from '../../model/event-sentences/describe-event.ts';
 import { isFaultStart, type ClusterEvent } from '../../model/event.ts';
 import { endsProcess } from '../../model/node-states.ts';
 import type { EventName } from '../../replication/events/event.ts';
-import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
+import type { PageEvent, TimeRange, Timeline } from './page/page-data.ts';
 
 const namesByKind: readonly (readonly [PageEvent['kind'], readonly EventName[]])[] = [
   ['election', ['promoted', 'stepped-down', 'failover-detected']],

@@ -2,7 +2,7 @@ import type { RecordedMessage, Recording } from '../../cluster/recording/recordi
 import { listNotes } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
 import { quotedKind } from '../../replication/status/observer.ts';
-import type { TimeRange } from '../page/page-data.ts';
+import type { TimeRange } from './page/page-data.ts';
 import { listWitnessed } from './contradictions.ts';
 import { listDowntime } from './downtime.ts';
 import type { JudgedHistory } from './judge-histories.ts';

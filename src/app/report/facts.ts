@@ -2,8 +2,8 @@ import type { MessageOutcome, RecordedMessage, Recording } from '../../cluster/r
 import { requireKind } from '../../engines/engines.ts';
 import { count } from '../../lib/text.ts';
 import { formatRegions } from '../../model/regions.ts';
-import type { PageFact, TimeRange } from '../page/page-data.ts';
-import { printInstant } from '../page/wording.ts';
+import type { PageFact, TimeRange } from './page/page-data.ts';
+import { printInstant } from './page/wording.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import type { TimedOperation } from './operations.ts';
 

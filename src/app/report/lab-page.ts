@@ -1,5 +1,5 @@
 import { parseOrNull } from '../../cluster/recording/files.ts';
-import type { PageRun, StoryCommand, StoryPart, TimeRange, Timeline } from '../page/page-data.ts';
+import type { PageRun, StoryCommand, StoryPart, TimeRange, Timeline } from './page/page-data.ts';
 import { chooseWorstResult } from './result.ts';
 import type { CountedTimeline } from './timeline.ts';
 

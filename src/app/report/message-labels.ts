@@ -3,7 +3,7 @@ import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { formatValue, registerValue, valuesIn } from '../../verify/history/value.ts';
 import { shortenForNote, type MessageGist } from '../../replication/messages/message-notes.ts';
-import type { MessageLabel } from '../page/page-data.ts';
+import type { MessageLabel } from './page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
 import { namePerson, sayKey, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
 import { showsWrite } from '../../verify/checkers/staleness/stale-reads.ts';

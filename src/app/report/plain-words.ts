@@ -3,7 +3,7 @@ import { joinWithAnd, beginSentence } from '../../lib/text.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isClientAction, onlyKey, stepsOf, type KeyStep } from '../../verify/history/steps.ts';
 import { isList, isSiblings, printValue, type Value } from '../../verify/history/value.ts';
-import { clipText } from '../page/wording.ts';
+import { clipText } from './page/wording.ts';
 
 const maxLetters = 40;
 const maxElements = 4;

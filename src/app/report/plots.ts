@@ -2,7 +2,7 @@ import { quantilesOf } from '../../cluster/load/quantiles.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { readGauge, type Gauge } from '../../replication/status/mode-page.ts';
-import type { Plot, TimeRange } from '../page/page-data.ts';
+import type { Plot, TimeRange } from './page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
 
 type Points = Plot['series'][number]['points'];

@@ -1,6 +1,6 @@
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { messageClasses } from '../../replication/messages/message-class.ts';
-import type { Timeline } from '../page/page-data.ts';
+import type { Timeline } from './page/page-data.ts';
 import { messageMeanings } from './message-words.ts';
 import type { TimedOperation } from './operations.ts';
 

@@ -12,7 +12,7 @@ import {
 } from '../../model/node-states.ts';
 import { listSilent, type Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
-import type { LaneSpan, TimeRange } from '../page/page-data.ts';
+import type { LaneSpan, TimeRange } from './page/page-data.ts';
 import { isOneOf } from '../../replication/events/event.ts';
 import { sayElapsed } from './plain-words.ts';
 

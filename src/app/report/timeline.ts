@@ -2,7 +2,7 @@ import { requireKind } from '../../engines/engines.ts';
 import type { Recording } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { regionNames } from '../../model/regions.ts';
-import type { PageEvent, PageResult, TimeRange, Timeline } from '../page/page-data.ts';
+import type { PageEvent, PageResult, TimeRange, Timeline } from './page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
 import { describeUndecided, listWitnessed, type Witnessed } from './contradictions.ts';
 import { describePageEvent, listResetScenes } from './events.ts';

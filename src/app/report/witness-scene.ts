@@ -1,6 +1,6 @@
 import { numberKey } from '../../verify/workloads/messages/message-workload.ts';
-import { printAmount } from '../page/wording.ts';
-import type { PageMessage, PageOperation, Timeline } from '../page/page-data.ts';
+import { printAmount } from './page/wording.ts';
+import type { PageMessage, PageOperation, Timeline } from './page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
 import { programNote } from './timeline.ts';
 

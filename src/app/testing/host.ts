@@ -5,7 +5,7 @@ import type { Variables } from '../../cluster/servers/client-variables.ts';
 import type { Advice } from '../../lib/advice.ts';
 import type { Style } from '../../lib/style.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
-import type { PageRun } from '../page/page-data.ts';
+import type { PageRun } from '../report/page/page-data.ts';
 
 /** The values of `--check` that judge more than the recovery of a server. Each is also the verdict of its failure. */
 export type DrillCheck = 'lost-writes' | 'failed-reads' | 'busy-loop';

@@ -14,7 +14,7 @@ import { clusterDir } from '../../cluster/state/state-dir.ts';
 import { writeOutput } from '../../cluster/user-files/replace.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../lib/await-all.ts';
-import type { PageRun } from '../page/page-data.ts';
+import type { PageRun } from '../report/page/page-data.ts';
 import type { AcceptOptions } from './accepted.ts';
 import type { ProgramSetting } from './captured-run.ts';
 import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost, ProgramStores } from './host.ts';

@@ -2,9 +2,9 @@ import { fileURLToPath } from 'node:url';
 
 const sources = {
   node: '../../node/process/main.ts',
-  supervisor: '../../app/processes/supervisor.ts',
-  reaper: '../../app/processes/reaper.ts',
-  load: '../../app/processes/load.ts',
+  supervisor: '../../app/main/processes/supervisor.ts',
+  reaper: '../../app/main/processes/reaper.ts',
+  load: '../../app/main/processes/load.ts',
 } as const;
 
 /** The file that a process of replab starts with: in the bundle, or in the source, which Node runs directly. */

@@ -13,7 +13,7 @@ import { readTopics } from '../../../src/app/cli/topics.ts';
 import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
 import { textWidth } from '../../../src/lib/fold.ts';
 import { sourcesIn } from '../../house/sources.ts';
-import { groupModeOptions } from '../../../src/app/commands/mode-help.ts';
+import { groupModeOptions } from '../../../src/app/cli/mode-help.ts';
 import { courseChallenges } from '../../../src/verify/challenges/course.ts';
 
 const page: HelpLayout = { style: plain, width: 96, called: 'replab' };

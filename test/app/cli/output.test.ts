@@ -7,7 +7,7 @@ import {
   wantsColour,
   type Output,
 } from '../../../src/app/cli/output.ts';
-import type { DocumentResult } from '../../../src/app/commands/command.ts';
+import type { DocumentResult } from '../../../src/app/cli/command.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChoiceRng } from '../../../src/lib/choice-rng.ts';

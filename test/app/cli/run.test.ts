@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Interrupts } from '../../../src/app/cli/run.ts';
 import { runCommand } from '../../../src/app/cli/run.ts';
-import type { Command, Context, CommandResult } from '../../../src/app/commands/command.ts';
+import type { Command, Context, CommandResult } from '../../../src/app/cli/command.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
 import { longLimitMs } from '../../support/limits.ts';

@@ -6,7 +6,7 @@ import { route } from '../../../src/app/cli/route.ts';
 import { readLine } from '../../../src/app/cli/shell/line.ts';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
 import { wordsOfPlaceholder } from '../../../src/app/commands/shared/completes.ts';
-import { findSpelling, respell, type Valued } from '../../../src/app/commands/spellings.ts';
+import { findSpelling, respell, type Valued } from '../../../src/app/cli/spellings.ts';
 import { readCommandLines } from '../../../src/app/labs/parse/command-lines.ts';
 import { findBrokenLimit, readAnswerLine } from '../../../src/app/labs/exercises/answer-lines.ts';
 import { defaultTaskLimits } from '../../../src/app/labs/exercises/task.ts';

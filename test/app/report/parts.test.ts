@@ -3,7 +3,7 @@ import { chooseNearest } from '../../../src/app/report/choose-drawn.ts';
 import { plotGauge } from '../../../src/app/report/plots.ts';
 import { writeRepeatScript } from '../../../src/app/report/script.ts';
 import { createGauge } from '../../../src/replication/status/mode-page.ts';
-import { behind } from '../tui/story.ts';
+import { behind } from '../watch/story.ts';
 import { engines } from '../../../src/engines/engines.ts';
 import { objectShape, scalar, type ValueShape } from '../../../src/lib/shape.ts';
 

@@ -9,7 +9,7 @@ import {
 } from '../../../src/app/report/spans.ts';
 import type { NodeView, Snapshot } from '../../../src/model/snapshot.ts';
 import { createLeaderPage } from '../../../src/replication/single-leader/observer/page.ts';
-import { behind, healthy } from '../tui/story.ts';
+import { behind, healthy } from '../watch/story.ts';
 import { tellEvents } from './events.ts';
 
 const mode = createLeaderPage('entries');

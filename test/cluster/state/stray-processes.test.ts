@@ -10,7 +10,7 @@ import { tempDir, until } from '../../support/until.ts';
 
 // Otherwise `doctor --fix` would end the nodes of a healthy cluster.
 test.runIf(isLinux())('a supervisor that runs from the source is recognised', async () => {
-  const [entry, state] = [join(root, 'src/app/processes/supervisor.ts'), tempDir()];
+  const [entry, state] = [join(root, 'src/app/main/processes/supervisor.ts'), tempDir()];
   expect(existsSync(entry)).toBe(true);
   const child = spawn(process.execPath, ['-e', 'process.stdin.resume()', entry, join(state, 'c1')]);
   onTestFinished(() => void child.kill('SIGKILL'));

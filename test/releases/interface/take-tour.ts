@@ -1,7 +1,7 @@
 /** Runs a tour on a real cluster, with the library of a build. */
 import { pathToFileURL } from 'node:url';
 import { Redis } from 'ioredis';
-import type * as Library from '../../../src/app/library/index.ts';
+import type * as Library from '../../../src/app/main/library/index.ts';
 import { splitWords } from '../../../src/lib/shell-words.ts';
 import { findLibraryEntry } from './library.ts';
 import type { Tour } from './tours.ts';

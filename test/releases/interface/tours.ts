@@ -3,7 +3,7 @@
  * command for its Redis port. A line may change the answers after it, so new lines belong at the end of a tour.
  * The answer to a line must have the same form however busy the machine is.
  */
-import type { UpOptions } from '../../../src/app/library/index.ts';
+import type { UpOptions } from '../../../src/app/main/library/index.ts';
 
 export interface Tour {
   readonly up: UpOptions;

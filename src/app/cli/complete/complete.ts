@@ -1,4 +1,4 @@
-import type { Arg, Command, Option } from '../../commands/command.ts';
+import type { Arg, Command, Option } from '../command.ts';
 import { commandNames, commands, isCommandName } from '../../commands/commands.ts';
 import {
   clusterWords,

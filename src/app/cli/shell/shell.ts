@@ -1,6 +1,6 @@
 import { decodeUserText } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import type { ShellResult } from '../../commands/command.ts';
+import type { ShellResult } from '../command.ts';
 import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';

@@ -17,7 +17,7 @@ import {
   type ServerChoice,
 } from '../../../cluster/servers/server-choice.ts';
 import { advise } from '../../../lib/advice.ts';
-import type { Context, DocumentResult } from '../command.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
 
 export async function installServer(
   context: Context,

@@ -1,8 +1,8 @@
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { bash } from './completion/bash.ts';
 import { fish } from './completion/fish.ts';
 import { zsh } from './completion/zsh.ts';
-import { requiredChoice } from '../params.ts';
+import { requiredChoice } from '../../cli/params.ts';
 
 const scripts = { bash, zsh, fish } as const;
 type Shell = keyof typeof scripts;

@@ -1,10 +1,10 @@
 import { describeError, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
-import { defineCommand, type Context } from '../command.ts';
+import { defineCommand, type Context } from '../../cli/command.ts';
 import { count } from '../../../lib/text.ts';
 import type { Check, MachineFinding, Level } from './doctor/check.ts';
 import { checks } from './doctor/checks.ts';
-import { flag } from '../params.ts';
+import { flag } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 import { advise } from '../../../lib/advice.ts';
 

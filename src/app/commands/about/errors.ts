@@ -1,9 +1,9 @@
 import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { describeErrorCode, usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { fixed } from '../shared/completes.ts';
-import { withCompletion, optional } from '../params.ts';
+import { withCompletion, optional } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table } from '../../text/table.ts';
 

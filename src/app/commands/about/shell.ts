@@ -1,7 +1,7 @@
 import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { defineCommand, type Context } from '../command.ts';
-import { flag } from '../params.ts';
+import { defineCommand, type Context } from '../../cli/command.ts';
+import { flag } from '../../cli/params.ts';
 
 export const shellCommand = defineCommand({
   name: 'shell',

@@ -1,4 +1,4 @@
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
 
 export const versionCommand = defineCommand({

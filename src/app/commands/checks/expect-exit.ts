@@ -3,11 +3,11 @@ import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { tooDeep } from '../../../cluster/user-files/read.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
-import { defineCommand, type Invoked } from '../command.ts';
+import { defineCommand, type Invoked } from '../../cli/command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
 import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
 import { isMachineError, type CommandEnding } from '../shared/obstacle.ts';
-import { withCompletion, required, UsageError, verbatim } from '../params.ts';
+import { withCompletion, required, UsageError, verbatim } from '../../cli/params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 

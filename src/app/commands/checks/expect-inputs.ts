@@ -5,7 +5,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { readSaved } from '../../../cluster/state/saved-results.ts';
 import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { nameInput, readText, warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
 import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';

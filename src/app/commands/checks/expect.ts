@@ -3,10 +3,10 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import type { JudgedExpectation } from './expect-judge.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { openInputs } from './expect-inputs.ts';
 import { files } from '../shared/completes.ts';
-import { withCompletion, duration, required, text } from '../params.ts';
+import { withCompletion, duration, required, text } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 
 export const expectCommand = defineCommand({

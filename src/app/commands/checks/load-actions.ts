@@ -4,7 +4,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { paths, historiesOf } from '../../../cluster/state/state-dir.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';
 import { readLoadReport } from '../../../cluster/load/stored-report.ts';
-import type { Context, DocumentResult } from '../command.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
 import { isLoadId } from '../shared/histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';

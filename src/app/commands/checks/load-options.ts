@@ -14,7 +14,7 @@ import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
-import type { Option, ValuesOf } from '../command.ts';
+import type { Option, ValuesOf } from '../../cli/command.ts';
 import { completesRead } from '../shared/completes.ts';
 import { regionOption } from '../shared/key-value.ts';
 import { parseIdentity, sessionOptions } from '../shared/session-options.ts';
@@ -29,7 +29,7 @@ import {
   UsageError,
   parsedOption,
   withFallback,
-} from '../params.ts';
+} from '../../cli/params.ts';
 import type { ChoiceRng } from '../../../lib/choice-rng.ts';
 import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';

@@ -3,12 +3,12 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';
 import { workloads, workloadNames } from '../../../verify/workloads/workloads.ts';
-import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { defineCommand, type Context, type DocumentResult } from '../../cli/command.ts';
 import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
 import { loadedMessages, loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { withCompletion, flag, optional, requiredChoice, withDefault } from '../params.ts';
+import { withCompletion, flag, optional, requiredChoice, withDefault } from '../../cli/params.ts';
 
 const whats = [...workloadNames, ...loadedMessages.map(({ name }) => name), 'stop', 'ls'];
 

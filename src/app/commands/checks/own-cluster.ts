@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type Context, forCleanup } from '../command.ts';
+import { type Context, forCleanup } from '../../cli/command.ts';
 import { downCommand } from '../clusters/down.ts';
 import { upCommand } from '../clusters/up.ts';
 import { callCommand, type OptionTexts } from '../shared/call-command.ts';

@@ -2,7 +2,7 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { PairMeter, type MeasuredPair } from '../../../modes/leaderless/client/measure-pairs.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 import type { PairFigures, PbsPreset, QuorumSizes } from '../../../model/pbs.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { healCommand } from '../faults/heal.ts';
 import { linkCommand } from '../faults/link.ts';
 import { callCommand } from '../shared/call-command.ts';

@@ -10,8 +10,8 @@ import {
   type QuorumSizes,
 } from '../../../model/pbs.ts';
 import { isRegional, levelOf } from '../../../replication/requests/levels.ts';
-import { defineCommand } from '../command.ts';
-import { flag, integerOr, oneOf, text } from '../params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { flag, integerOr, oneOf, text } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table } from '../../text/table.ts';
 import type { PbsMeasurement } from './pbs-measure.ts';

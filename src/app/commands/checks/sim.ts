@@ -11,7 +11,7 @@ import type { Trial } from '../../../verify/sim/trial.ts';
 import { trialOf } from '../../../verify/sim/trials.ts';
 import { maxNodes } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
-import { defineCommand, type StreamItem } from '../command.ts';
+import { defineCommand, type StreamItem } from '../../cli/command.ts';
 import { fixed } from '../shared/completes.ts';
 import {
   integer,
@@ -21,7 +21,7 @@ import {
   UsageError,
   withCompletion,
   parsedOption,
-} from '../params.ts';
+} from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 import { modeNames } from '../../../replication/modes.ts';
 

@@ -1,5 +1,5 @@
 import { addressSettings, defaultAddressBehaviour, type AddressSettingName } from '../../../model/address.ts';
-import { integer, text, UsageError, withCompletion } from '../params.ts';
+import { integer, text, UsageError, withCompletion } from '../../cli/params.ts';
 import { fixed } from '../shared/completes.ts';
 
 /** The options of the cluster address and of the followers' address. Kept data decide those that are absent. */

@@ -8,9 +8,9 @@ import { identifyEngine, parseServerUrls } from '../../../engines/server-urls.ts
 import { launchCluster } from '../../../cluster/supervisor/start/launch.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { defineCommand, type Context } from '../command.ts';
+import { defineCommand, type Context } from '../../cli/command.ts';
 import { readText } from '../../../cluster/user-files/input.ts';
-import { flag, several, text } from '../params.ts';
+import { flag, several, text } from '../../cli/params.ts';
 import { statusText } from '../../text/status-text.ts';
 import { requireKind } from '../../../engines/engines.ts';
 import { advise } from '../../../lib/advice.ts';

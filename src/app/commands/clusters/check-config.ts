@@ -13,7 +13,7 @@ import {
   type ConfigValues,
 } from '../../../cluster/servers/setting-table.ts';
 import type { ClusterSpec, ServerConfig } from '../../../model/spec.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import type { GivenConfig } from './config-option.ts';
 
 const plainValue = /^(?:[\w ,+-]|\.\d)*$/;

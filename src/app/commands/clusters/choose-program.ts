@@ -1,6 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterSpec, NodeProgram } from '../../../model/spec.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { refuseProgramInLab } from './setup-command.ts';
 import type { StartValues } from './up-options.ts';
 

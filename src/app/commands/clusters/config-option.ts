@@ -1,4 +1,4 @@
-import { parsedOption, repeated, UsageError } from '../params.ts';
+import { parsedOption, repeated, UsageError } from '../../cli/params.ts';
 
 /** A value of `--config`. */
 export interface GivenConfig {

@@ -5,7 +5,7 @@ import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { isSchemeOf, readScheme } from '../shared/project/connection-strings.ts';
-import { parsedOption, repeated, UsageError } from '../params.ts';
+import { parsedOption, repeated, UsageError } from '../../cli/params.ts';
 import { splitLogin, urlFormats, urlParts, type UrlPart } from './url-formats.ts';
 
 /** A value of `--env`: the name of a variable, and the words of `replab url` that give its value. */

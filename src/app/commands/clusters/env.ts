@@ -2,7 +2,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { summarizeClusters } from '../../../cluster/state/attach.ts';
 import { quoteLiterally } from '../../../lib/shell-words.ts';
 import { nameSecondCluster } from '../../testing/stores.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
 import { withOption } from './second-store.ts';

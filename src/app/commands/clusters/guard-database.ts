@@ -22,7 +22,7 @@ import {
 } from '../shared/project/closed-ports.ts';
 import { readProjectFiles, type Launch } from '../shared/project/launch.ts';
 import { findHazards } from '../shared/project/wrong-database.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { isChecked } from './check-option.ts';
 import type { StartValues } from './up-options.ts';

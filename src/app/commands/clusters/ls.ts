@@ -1,7 +1,7 @@
 import { greetClusters, type ClusterState, type ClusterSummary } from '../../../cluster/state/attach.ts';
 import { labRoots } from '../../../cluster/state/lab-cluster.ts';
 import { defaultEngine } from '../../../model/spec.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../../text/table.ts';
 

@@ -13,7 +13,7 @@ import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
 import { Spool } from '../../../cluster/init/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/init/dumps/contract.ts';

@@ -5,7 +5,7 @@ import { hasErrorCode, summarizeError, usageError } from '../../../cluster/contr
 import { makePrivateDir } from '../../../cluster/state/state-dir.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { callCommand } from '../shared/call-command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { plain } from '../../../lib/style.ts';

@@ -16,7 +16,7 @@ import {
 } from '../../../model/regions.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { readTextFile } from '../../../cluster/user-files/input.ts';
 
 export const presetNames = Object.keys(latencyPresets);

@@ -4,7 +4,7 @@ import { formatEngineFlags, hasSql } from '../../../cluster/servers/engine-lists
 import { readChoice } from '../../../cluster/servers/server-choice.ts';
 import { engineWords, findEngineOf, secondStoreWords } from '../../../engines/engine-names.ts';
 import { engines } from '../../../engines/engines.ts';
-import { parsedOption, UsageError, withCompletion } from '../params.ts';
+import { parsedOption, UsageError, withCompletion } from '../../cli/params.ts';
 import { fixedAnd } from '../shared/completes.ts';
 import { listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
 

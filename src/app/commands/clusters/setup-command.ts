@@ -5,7 +5,7 @@ import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
 import { adviseOnConnecting } from '../../testing/stores.ts';
 import { awaitUserProgram, startUserProgram } from '../shared/program/user-program.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
 import type { StartValues } from './up-options.ts';

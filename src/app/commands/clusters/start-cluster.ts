@@ -15,7 +15,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/start/launch.ts';
 import { renewKeptOptions } from '../../../replication/options/check-options.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';
 import { expandPreset } from '../shared/presets.ts';
 import { checkNamedUrls } from './env-option.ts';

@@ -1,10 +1,10 @@
 import { ReplabError, errorFromWire } from '../../../cluster/control/errors/errors.ts';
 import { readEvent, type ClusterEvent } from '../../../model/event.ts';
-import { defineCommand, type Context, type CommandResult, type StreamItem } from '../command.ts';
+import { defineCommand, type Context, type CommandResult, type StreamItem } from '../../cli/command.ts';
 import { count } from '../../../lib/text.ts';
 import { eventItem } from '../shared/event-text.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { flag, text } from '../params.ts';
+import { flag, text } from '../../cli/params.ts';
 import { modePresetNotes } from '../shared/presets.ts';
 import { presetsNote } from './regions.ts';
 import { statusText } from '../../text/status-text.ts';

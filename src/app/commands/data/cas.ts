@@ -2,11 +2,11 @@ import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { count } from '../../../lib/text.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord, keyArg } from '../shared/values.ts';
-import { flag, mayBeEmpty, several } from '../params.ts';
+import { flag, mayBeEmpty, several } from '../../cli/params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 export const casCommand = defineCommand({

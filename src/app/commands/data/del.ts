@@ -1,10 +1,10 @@
 import type { RecordedOp } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { warnOfHints } from '../shared/holders.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord } from '../shared/values.ts';
-import { several } from '../params.ts';
+import { several } from '../../cli/params.ts';
 import { writeLevel } from '../shared/replica-options.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 

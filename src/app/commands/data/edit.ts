@@ -1,9 +1,9 @@
 import { valueIn } from '../../../cluster/client/node-connection.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/requests/edit.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { mayBeEmpty, several, requiredChoice } from '../params.ts';
+import { mayBeEmpty, several, requiredChoice } from '../../cli/params.ts';
 import { checkWord, keyArg } from '../shared/values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 

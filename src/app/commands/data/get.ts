@@ -17,7 +17,7 @@ import { nameVersion, type Version } from '../../../replication/requests/request
 import { levelOf } from '../../../replication/requests/levels.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { defineCommand, type DocumentResult } from '../command.ts';
+import { defineCommand, type DocumentResult } from '../../cli/command.ts';
 import {
   describeHolders,
   describeHoldersBriefly,
@@ -27,7 +27,7 @@ import {
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
 import { keyArg } from '../shared/values.ts';
 import { completesRead } from '../shared/completes.ts';
-import { withCompletion, text, nodeOption } from '../params.ts';
+import { withCompletion, text, nodeOption } from '../../cli/params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';
 import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';

@@ -6,8 +6,8 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { describeHints, sumHints } from '../../../replication/leaderless/observer.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import { defineCommand } from '../command.ts';
-import { flag } from '../params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { flag } from '../../cli/params.ts';
 import { quoted } from '../../text/quoted.ts';
 import { table } from '../../text/table.ts';
 

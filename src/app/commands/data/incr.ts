@@ -1,9 +1,9 @@
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
-import { defineCommand, type Arg } from '../command.ts';
+import { defineCommand, type Arg } from '../../cli/command.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { keyArg } from '../shared/values.ts';
-import { UsageError } from '../params.ts';
+import { UsageError } from '../../cli/params.ts';
 
 const by: Arg<string> = {
   placeholder: 'BY',

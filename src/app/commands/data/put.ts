@@ -2,7 +2,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { maxKeyBytes, maxValueBytes } from '../../../replication/requests/limits.ts';
-import { defineCommand, type Context } from '../command.ts';
+import { defineCommand, type Context } from '../../cli/command.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { warnOfHints } from '../shared/holders.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
@@ -12,7 +12,7 @@ import { files } from '../shared/completes.ts';
 import { quoted } from '../../text/quoted.ts';
 import { writeLevel } from '../shared/replica-options.ts';
 import { readInput } from '../../../cluster/user-files/input.ts';
-import { withCompletion, mayBeEmpty, optional, text } from '../params.ts';
+import { withCompletion, mayBeEmpty, optional, text } from '../../cli/params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 

@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { keyArg } from '../shared/values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';

@@ -14,7 +14,7 @@ import { inputLimits } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { SqlText } from '../../../replication/sql/tables.ts';
-import type { Context, DocumentResult } from '../command.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
 import {
   loadDumpFiles,
   locateDumpError,

@@ -16,7 +16,7 @@ import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/requests/limits.ts';
 import { changesSchema, onlyReads, skimStatements, abridgeSql } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
-import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
+import { defineCommand, type Context, type DocumentResult, type InputOf } from '../../cli/command.ts';
 import { asAppOption, writeAmongTraps } from '../shared/as-app.ts';
 import { completesRead, files } from '../shared/completes.ts';
 import {
@@ -29,7 +29,7 @@ import {
   type User,
   viewAnswerPosition,
 } from '../shared/key-value.ts';
-import { withCompletion, flag, lasting, optional, text, nodeOption } from '../params.ts';
+import { withCompletion, flag, lasting, optional, text, nodeOption } from '../../cli/params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
 import { formatResults, formatSqlWarnings } from '../../text/sql-text.ts';

@@ -24,10 +24,10 @@ import {
   type Example,
   type Option,
   type DocumentResult,
-} from '../command.ts';
+} from '../../cli/command.ts';
 import { endpointWords } from '../shared/completes.ts';
 import { replacedText } from '../../text/fault-text.ts';
-import { flag, lasting } from '../params.ts';
+import { flag, lasting } from '../../cli/params.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { maxDelayMs } from '../../../faults/link.ts';

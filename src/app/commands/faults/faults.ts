@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { faultTable, slowLinkTable } from '../../text/fault-text.ts';
 
 export const faultsCommand = defineCommand({

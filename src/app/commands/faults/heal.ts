@@ -4,10 +4,10 @@ import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { fold } from '../../../lib/fold.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { faultWords } from '../shared/completes.ts';
 import { effectText } from '../../text/fault-text.ts';
-import { withCompletion, several } from '../params.ts';
+import { withCompletion, several } from '../../cli/params.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
 

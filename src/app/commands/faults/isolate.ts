@@ -1,5 +1,5 @@
 import { faultCommand, resetOption } from './fault-command.ts';
-import { required } from '../params.ts';
+import { required } from '../../cli/params.ts';
 
 export const isolateCommand = faultCommand({
   kind: 'isolate',

@@ -1,7 +1,7 @@
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { injectOnNode } from './node-fault.ts';
 import { forOption } from './fault-command.ts';
-import { required, nodeArg } from '../params.ts';
+import { required, nodeArg } from '../../cli/params.ts';
 
 export const limitCommand = defineCommand({
   name: 'limit',

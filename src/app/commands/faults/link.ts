@@ -1,7 +1,7 @@
 import { lanes, builtInClasses } from '../../../replication/messages/message-class.ts';
 import { fixed, listOf } from '../shared/completes.ts';
 import { faultCommand } from './fault-command.ts';
-import { withCompletion, flag, required, text } from '../params.ts';
+import { withCompletion, flag, required, text } from '../../cli/params.ts';
 import { measuredNames } from '../../../model/measured-latency.ts';
 
 export const linkCommand = faultCommand({

@@ -4,7 +4,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeFaultName } from '../../../faults/fault.ts';
 import { parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';
-import type { Context, DocumentResult } from '../command.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 import { injectFault, type AskedFault } from './fault-command.ts';
 

@@ -1,6 +1,6 @@
 import { faultCommand, resetOption } from './fault-command.ts';
 import { groupWords } from '../shared/completes.ts';
-import { withCompletion, required } from '../params.ts';
+import { withCompletion, required } from '../../cli/params.ts';
 
 export const partitionCommand = faultCommand({
   kind: 'partition',

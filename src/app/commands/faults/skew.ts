@@ -1,9 +1,9 @@
 import type { FaultParams } from '../../../faults/fault.ts';
 import { countsOf } from '../../../faults/faults.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { injectOnNode } from './node-fault.ts';
 import { forOption } from './fault-command.ts';
-import { text, nodeArg } from '../params.ts';
+import { text, nodeArg } from '../../cli/params.ts';
 
 export const skewCommand = defineCommand({
   name: 'skew',

@@ -15,7 +15,7 @@ import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { listShardsWithoutLeader, ofShard, shardCount } from '../../../model/shard-view.ts';
-import type { CommandResult, Context } from '../command.ts';
+import type { CommandResult, Context } from '../../cli/command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';

@@ -22,8 +22,8 @@ import {
   joinClocks,
   type VersionVector,
 } from '../../../replication/causality/version-vector.ts';
-import { defineCommand, type Context, type DocumentResult, forCleanup } from '../command.ts';
-import { withCompletion, flag, optional } from '../params.ts';
+import { defineCommand, type Context, type DocumentResult, forCleanup } from '../../cli/command.ts';
+import { withCompletion, flag, optional } from '../../cli/params.ts';
 import { quoted } from '../../text/quoted.ts';
 import { table } from '../../text/table.ts';
 import { changeList } from '../shared/change-list.ts';

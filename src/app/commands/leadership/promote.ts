@@ -1,5 +1,5 @@
-import { defineCommand } from '../command.ts';
-import { flag, nodeArg } from '../params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { flag, nodeArg } from '../../cli/params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
 

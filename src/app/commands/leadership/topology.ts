@@ -5,9 +5,9 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { RegionReplicaReport } from '../../../replication/multi-leader/observer/observer.ts';
 import { isActiveRegion, type RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { topologyKinds } from '../../../replication/multi-leader/topology.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { fixed } from '../shared/completes.ts';
-import { withCompletion, optional } from '../params.ts';
+import { withCompletion, optional } from '../../cli/params.ts';
 import { table, type TableCell } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';
 

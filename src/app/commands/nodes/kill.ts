@@ -1,5 +1,5 @@
 import { nodeActionCommand } from './node-action.ts';
-import { flag } from '../params.ts';
+import { flag } from '../../cli/params.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const killCommand = nodeActionCommand({

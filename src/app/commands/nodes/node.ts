@@ -12,9 +12,9 @@ import { count } from '../../../lib/text.ts';
 import type { LostChange } from '../../../model/lost-report.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
-import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { defineCommand, type Context, type DocumentResult } from '../../cli/command.ts';
 import { fixed, nodeWords, regionWords, type Completes, wordFrom } from '../shared/completes.ts';
-import { withCompletion, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
+import { withCompletion, flag, notOneOf, optional, required, text, UsageError } from '../../cli/params.ts';
 import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { tabulateLost } from '../status/lost/lost-text.ts';
 

@@ -1,4 +1,4 @@
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { regionArgs, switchRegion } from './switch-region.ts';
 
 export const onlineCommand = defineCommand({

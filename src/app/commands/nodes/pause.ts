@@ -1,5 +1,5 @@
 import { nodeActionCommand } from './node-action.ts';
-import { lasting } from '../params.ts';
+import { lasting } from '../../cli/params.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const pauseCommand = nodeActionCommand({

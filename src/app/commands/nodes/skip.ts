@@ -1,8 +1,8 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { snapshotToSelect, selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
-import { defineCommand } from '../command.ts';
-import { nodeArg } from '../params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { nodeArg } from '../../cli/params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';

@@ -9,8 +9,8 @@ import {
   joinClocks,
   type VersionVector,
 } from '../../../replication/causality/version-vector.ts';
-import type { Context, DocumentResult } from '../command.ts';
-import { withCompletion, required } from '../params.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
+import { withCompletion, required } from '../../cli/params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';

@@ -4,7 +4,7 @@ import { hasErrorCode, ReplabError } from '../../../cluster/control/errors/error
 import { isTrap } from '../../../faults/trap.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
-import { flag } from '../params.ts';
+import { flag } from '../../cli/params.ts';
 
 export const asAppOption = flag('connect as an application, so that traps apply to the write');
 

@@ -1,5 +1,5 @@
 import { assert } from '../../../lib/assert.ts';
-import type { Command, Context, DocumentResult } from '../command.ts';
+import type { Command, Context, DocumentResult } from '../../cli/command.ts';
 
 /** Options as they are typed, by their names. A flag is the empty text. */
 export type OptionTexts = Readonly<Record<string, string | undefined>>;

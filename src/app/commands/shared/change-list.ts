@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { joinList, splitList } from '../../../replication/multi-leader/list-setting.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 
 /** Changes a setting that is a list. If another command has changed it meanwhile, this begins again from that value. */
 export async function changeList(

@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { CheckReport, CheckRequest } from '../../../verify/checkers/check-report.ts';
 import type { FromChecker, ToChecker } from './check-worker.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 
 /**
  * Checks a history in a thread, so that progress and Ctrl-C work meanwhile. The thread takes the bytes away from the

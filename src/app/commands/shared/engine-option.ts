@@ -4,7 +4,7 @@ import { formatChoice, readChoice } from '../../../cluster/servers/server-choice
 import { engineWords, findEngineByAlias, findEngineOf } from '../../../engines/engine-names.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { foreignServers } from './project/variable-names.ts';
-import { notOneOf, UsageError } from '../params.ts';
+import { notOneOf, UsageError } from '../../cli/params.ts';
 import type { Candidate } from './completes.ts';
 
 /** Says why this version of a server cannot run the mode with its default options; null if it can. */

@@ -4,7 +4,7 @@ import { describeEventDetails } from '../../../model/event-sentences/describe-ev
 import type { Style } from '../../../lib/style.ts';
 import { countCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import type { StreamItem } from '../command.ts';
+import type { StreamItem } from '../../cli/command.ts';
 
 /** `#12  +5.4s  n1  promoted  epoch=1@n1`. */
 export function eventLine(event: StoredEvent, style: Style, columns = Infinity): string {

@@ -9,7 +9,7 @@ import { clusterDir, historiesOf } from '../../../cluster/state/state-dir.ts';
 import { hasRecording, readRecording } from '../../../cluster/recording/read-recording.ts';
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import { clusterNamePattern } from '../../../model/spec.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { type Candidate, type Completes, wordFrom } from './completes.ts';
 import { historyFile, isLoadId } from './histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';

@@ -34,7 +34,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { WriteOp } from '../../../replication/requests/request.ts';
 import { formatShardPosition } from '../../../replication/log/token.ts';
 import { count } from '../../../lib/text.ts';
-import type { Context, CommandWords } from '../command.ts';
+import type { Context, CommandWords } from '../../cli/command.ts';
 import {
   describeHolders,
   describeHoldersBriefly,
@@ -44,7 +44,7 @@ import {
 } from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { regionWords } from './completes.ts';
-import { withCompletion, text, nodeOption } from '../params.ts';
+import { withCompletion, text, nodeOption } from '../../cli/params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { openClusterOf } from './with-cluster.ts';

@@ -6,7 +6,7 @@ import { checkOptions, defaultOf } from '../../../replication/options/check-opti
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import type { Option } from '../command.ts';
+import type { Option } from '../../cli/command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
 import { engines, findKind } from '../../../engines/engines.ts';
 import { defaultEngine } from '../../../model/spec.ts';

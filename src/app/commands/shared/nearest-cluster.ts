@@ -4,7 +4,7 @@
  */
 import { readChoice } from '../../../cluster/servers/server-choice.ts';
 import { engineWords } from '../../../engines/engine-names.ts';
-import { notOneOf, UsageError } from '../params.ts';
+import { notOneOf, UsageError } from '../../cli/params.ts';
 import { normalizeProduct, parseEngineWord } from './engine-option.ts';
 
 interface NearestCluster {

@@ -3,7 +3,7 @@ import { defaultEngine, programEngineName } from '../../../model/spec.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { choice } from '../params.ts';
+import { choice } from '../../cli/params.ts';
 import { formatPairs } from '../../../lib/text.ts';
 
 const presets = replicationModes.flatMap((mode) => mode.presets);

@@ -3,7 +3,7 @@ import { markSelectors, selectNode } from '../../../cluster/client/selectors.ts'
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { isNodeId, nodeList } from '../../../replication/node-id.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { nodeWords, regionWords, type Completes, wordFrom } from './completes.ts';
 
 export const regionOrNodeWords: Completes = wordFrom((known, before) =>

@@ -3,9 +3,9 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { levelForm, levelOf, levelsText, levelWords } from '../../../replication/requests/levels.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { Accepted } from '../../../replication/requests/accepted.ts';
-import type { Option } from '../command.ts';
+import type { Option } from '../../cli/command.ts';
 import { nodeWords, ofPlaceholder } from './completes.ts';
-import { withCompletion, flag, text, UsageError } from '../params.ts';
+import { withCompletion, flag, text, UsageError } from '../../cli/params.ts';
 
 function levelOption(summary: string): Option<string | null> {
   return withCompletion(

@@ -5,9 +5,15 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
-import type { PageRun } from '../../page/page-data.ts';
-import { renderPage, renderSlide } from '../../page/render-page.ts';
-import { findOpeningScene, findScene, listScenes, numberScene, placeScenes } from '../../page/scenes.ts';
+import type { PageRun } from '../../report/page/page-data.ts';
+import { renderPage, renderSlide } from '../../report/page/render-page.ts';
+import {
+  findOpeningScene,
+  findScene,
+  listScenes,
+  numberScene,
+  placeScenes,
+} from '../../report/page/scenes.ts';
 import type { OutputKind } from '../../../cluster/user-files/own-output.ts';
 import { checkOutput, writeOutput } from '../../../cluster/user-files/replace.ts';
 

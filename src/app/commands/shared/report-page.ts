@@ -5,13 +5,13 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { readTextOrNull } from '../../../cluster/recording/files.ts';
 import { hasRecording } from '../../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import type { PageRun, TimeRange } from '../../page/page-data.ts';
+import type { PageRun, TimeRange } from '../../report/page/page-data.ts';
 import { describeClusterRun } from '../../report/cluster-run.ts';
 import type { CheckRecorded } from '../../report/judge-histories.ts';
 import { addLabPage, labPageFile, parseLabPage } from '../../report/lab-page.ts';
 import { buildTimeline, type CountedTimeline } from '../../report/timeline.ts';
 import { checkInThread } from './check-thread.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'> & Partial<Pick<Context, 'announce'>>;

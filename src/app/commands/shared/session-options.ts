@@ -12,9 +12,9 @@ import { parseShards } from '../../../replication/log/token.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { files, identityWords, listOf } from './completes.ts';
-import type { Context, ValuesOf } from '../command.ts';
+import type { Context, ValuesOf } from '../../cli/command.ts';
 import { readTextFile, warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
-import { withCompletion, duration, flag, text, UsageError } from '../params.ts';
+import { withCompletion, duration, flag, text, UsageError } from '../../cli/params.ts';
 
 /** The options of all commands on keys that set the user and the guarantees. */
 export const sessionOptions = {

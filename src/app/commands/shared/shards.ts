@@ -1,6 +1,6 @@
 import { maxShards } from '../../../replication/shard.ts';
 import { shardWords } from './completes.ts';
-import { withCompletion, integer } from '../params.ts';
+import { withCompletion, integer } from '../../cli/params.ts';
 
 /** `--shard`; null if it is absent. */
 export function shardOption(summary: string) {

@@ -3,7 +3,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeUserText } from '../../../cluster/user-files/read.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
-import { required } from '../params.ts';
+import { required } from '../../cli/params.ts';
 
 /** Keys and values are text. Node.js shows invalid bytes of arguments as U+FFFD, so that is refused there. */
 export function checkWord(word: string, what: 'key' | 'value'): string {

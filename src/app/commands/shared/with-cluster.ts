@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { explained } from '../../../modes/explain.ts';
 import { openCluster } from '../../../modes/open-cluster.ts';
-import type { Context } from '../command.ts';
+import type { Context } from '../../cli/command.ts';
 
 type Opener = Pick<Context, 'cluster' | 'root'> &
   Partial<Pick<Context, 'signal' | 'timeoutMs' | 'progress' | 'warn'>>;

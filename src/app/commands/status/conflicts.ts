@@ -12,7 +12,7 @@ import { maxConflictRecords } from '../../../replication/multi-leader/data/confl
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import { defineCommand, type DocumentResult } from '../command.ts';
+import { defineCommand, type DocumentResult } from '../../cli/command.ts';
 import {
   conflictPaints,
   describeWriter,
@@ -21,7 +21,7 @@ import {
   formatTimestamp,
 } from '../../text/conflict-text.ts';
 import { showRevisionConflicts } from './revision-conflicts.ts';
-import { flag, integerOr, optional } from '../params.ts';
+import { flag, integerOr, optional } from '../../cli/params.ts';
 import { quoted } from '../../text/quoted.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../../text/table.ts';

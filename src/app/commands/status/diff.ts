@@ -1,9 +1,9 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { diffShards } from '../../../cluster/client/diff-cluster.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from '../../text/diff-text.ts';
-import { integerOr } from '../params.ts';
+import { integerOr } from '../../cli/params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { hasFaultBesidesTraps } from '../../../faults/trap.ts';
 

@@ -1,9 +1,9 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
 import type { StoredEvent } from '../../../model/event.ts';
-import { defineCommand, type Context, type StreamItem } from '../command.ts';
+import { defineCommand, type Context, type StreamItem } from '../../cli/command.ts';
 import { eventsLine, repeats, eventItem } from '../shared/event-text.ts';
-import { flag, integerOr, text, nodeOption } from '../params.ts';
+import { flag, integerOr, text, nodeOption } from '../../cli/params.ts';
 import { pushed } from '../shared/streams.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
 

@@ -4,8 +4,8 @@ import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-lea
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import { readLogFormat } from '../../../replication/log/log-kinds.ts';
-import { type CommandResult, defineCommand, type ValuesOf } from '../command.ts';
-import { flag, integer, optionalNode } from '../params.ts';
+import { type CommandResult, defineCommand, type ValuesOf } from '../../cli/command.ts';
+import { flag, integer, optionalNode } from '../../cli/params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
 import { afterOption } from './log/cursor.ts';

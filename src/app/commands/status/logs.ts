@@ -5,9 +5,9 @@ import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { onlyCluster, recordOrThrow } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, paths } from '../../../cluster/state/state-dir.ts';
-import { defineCommand, type StreamItem } from '../command.ts';
+import { defineCommand, type StreamItem } from '../../cli/command.ts';
 import { logWords } from '../shared/completes.ts';
-import { withCompletion, flag, integerOr, required } from '../params.ts';
+import { withCompletion, flag, integerOr, required } from '../../cli/params.ts';
 
 export const logsCommand = defineCommand({
   name: 'logs',

@@ -6,7 +6,7 @@ import type { Style } from '../../../lib/style.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import type { DocumentResult } from '../command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
 import { quoted } from '../../text/quoted.ts';
 import { table } from '../../text/table.ts';
 

@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { explainDivergence } from '../../text/diff-text.ts';
 import { statusText } from '../../text/status-text.ts';

@@ -9,8 +9,8 @@ import { courseChallenges } from '../../../verify/challenges/course.ts';
 import { maelstromWorkloads } from '../../../verify/workloads/messages/message-workloads.ts';
 import { verdictExits } from '../../commands/checks/check.ts';
 import { refuseProgramInLab } from '../../commands/clusters/setup-command.ts';
-import { defineCommand, type Context, type DocumentResult } from '../../commands/command.ts';
-import { flag, optional, several, text, withCompletion } from '../../commands/params.ts';
+import { defineCommand, type Context, type DocumentResult } from '../../cli/command.ts';
+import { flag, optional, several, text, withCompletion } from '../../cli/params.ts';
 import { files, fixed } from '../../commands/shared/completes.ts';
 import { earnPass, listCourse, repeatAttempt, showPage } from './challenge/course.ts';
 import {

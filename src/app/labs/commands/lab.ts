@@ -6,7 +6,7 @@ import {
   type LabAction,
   type LabAsked,
   type ValuesOf,
-} from '../../commands/command.ts';
+} from '../../cli/command.ts';
 import { files, fixed, labWords, listOf } from '../../commands/shared/completes.ts';
 import { parseClusterEngine } from '../../commands/shared/nearest-cluster.ts';
 import { labNames, ownLabs } from '../../commands/shared/lab-names.ts';
@@ -24,7 +24,7 @@ import {
   several,
   text,
   UsageError,
-} from '../../commands/params.ts';
+} from '../../cli/params.ts';
 
 const labOptions = {
   dir: withCompletion(files, text('DIR', 'use the labs in this directory')),

@@ -5,9 +5,9 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { checkOutput, writeOutput } from '../../../cluster/user-files/replace.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { describeBytes } from '../../../lib/size.ts';
-import { readBuilt } from '../../page/standalone.ts';
-import { defineCommand } from '../../commands/command.ts';
-import { optional, withCompletion } from '../../commands/params.ts';
+import { readBuilt } from '../../report/page/standalone.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { optional, withCompletion } from '../../cli/params.ts';
 import { files } from '../../commands/shared/completes.ts';
 
 const defaultFile = 'replab-playground.html';

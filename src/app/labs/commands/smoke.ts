@@ -9,8 +9,8 @@ import { requireInstallation } from '../../../cluster/installations/require-engi
 import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
 import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
 import { modeNames, type ModeName } from '../../../replication/modes.ts';
-import { defineCommand } from '../../commands/command.ts';
-import { choice, flag, text, withCompletion } from '../../commands/params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { choice, flag, text, withCompletion } from '../../cli/params.ts';
 import { files, fixed } from '../../commands/shared/completes.ts';
 import { findModeMisfit, parseEngineWord } from '../../commands/shared/engine-option.ts';
 import { ownLabs } from '../../commands/shared/lab-names.ts';

@@ -1,5 +1,5 @@
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import type { CommandResult, LabAsked, LabRequest } from '../../commands/command.ts';
+import type { CommandResult, LabAsked, LabRequest } from '../../cli/command.ts';
 import type { TaskScreen } from '../aid.ts';
 import { isLabFolder, openEach, openLab } from '../catalogue.ts';
 import { requireLabOn } from '../choose-engines.ts';

@@ -1,4 +1,4 @@
-import type { DocumentResult, LabAsked } from '../../commands/command.ts';
+import type { DocumentResult, LabAsked } from '../../cli/command.ts';
 import { count } from '../../../lib/text.ts';
 import { ownLabs } from '../../commands/shared/lab-names.ts';
 import type { Style } from '../../../lib/style.ts';

@@ -1,4 +1,4 @@
-import type { DocumentResult } from '../../commands/command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../../text/table.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';

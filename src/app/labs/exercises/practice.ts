@@ -8,7 +8,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
-import type { CommandResult } from '../../commands/command.ts';
+import type { CommandResult } from '../../cli/command.ts';
 import type { LabAid, TaskScreen } from '../aid.ts';
 import type { LabPlayerSettings } from '../player/lab-player.ts';
 import type { Lab } from '../lab.ts';

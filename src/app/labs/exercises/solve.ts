@@ -3,7 +3,7 @@ import { userInfo } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
-import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
+import type { CommandResult, Context, LabAsked, StreamItem } from '../../cli/command.ts';
 import { readText } from '../../../cluster/user-files/input.ts';
 import { checkOutput } from '../../../cluster/user-files/replace.ts';
 import { isOwnLab } from '../../commands/shared/lab-names.ts';

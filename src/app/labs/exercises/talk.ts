@@ -1,5 +1,5 @@
 import { within } from '../../../cluster/os/poll.ts';
-import type { StreamItem } from '../../commands/command.ts';
+import type { StreamItem } from '../../cli/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import type { LabAid, TypedLines } from '../aid.ts';

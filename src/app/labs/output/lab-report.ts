@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import type { Context } from '../../commands/command.ts';
-import type { PageRun } from '../../page/page-data.ts';
+import type { Context } from '../../cli/command.ts';
+import type { PageRun } from '../../report/page/page-data.ts';
 import { engineOfLab, type Lab } from '../lab.ts';
 
 /** The page or the slides of `lab run --report`. */

@@ -1,4 +1,4 @@
-import type { DocumentResult } from '../../commands/command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
 import { isOwnLab } from '../../commands/shared/lab-names.ts';
 import { fold } from '../../../lib/fold.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';

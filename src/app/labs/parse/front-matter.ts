@@ -7,7 +7,7 @@ import { modeNames } from '../../../replication/modes.ts';
 import { nameYamlKey, parseLabYaml } from './lab-syntax.ts';
 import type { FrontMatter, LabMeasure } from '../lab.ts';
 import { mistake, type MistakeList } from './mistake.ts';
-import { respellAs } from '../../commands/spellings.ts';
+import { respellAs } from '../../cli/spellings.ts';
 
 const fields = [
   'title',

@@ -1,6 +1,6 @@
 import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
 import { defaultEngine } from '../../../model/spec.ts';
-import { respellAs } from '../../commands/spellings.ts';
+import { respellAs } from '../../cli/spellings.ts';
 import type { CommandLine } from '../lab.ts';
 import { mistake } from './mistake.ts';
 

@@ -1,4 +1,4 @@
-import type { StreamItem } from '../../commands/command.ts';
+import type { StreamItem } from '../../cli/command.ts';
 import { pushed } from '../../commands/shared/streams.ts';
 import type { LabAid } from '../aid.ts';
 import { answerLetters } from '../exercises/answer-file.ts';

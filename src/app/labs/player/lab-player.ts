@@ -1,4 +1,4 @@
-import type { Observation } from '../../observe/observation.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { chaptersOf, explanationsOf, type Chapter, type Lab, type Section } from '../lab.ts';
 import { LabRun, type RunSettings, type LabStep } from '../run/lab-run.ts';

@@ -1,5 +1,5 @@
-import type { Observation } from '../../observe/observation.ts';
-import type { LessonScreen } from '../../page/page-data.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
+import type { LessonScreen } from '../../report/page/page-data.ts';
 import type { Lab } from '../lab.ts';
 import type { ChapterResult } from './lab-player.ts';
 import type { LabStep } from '../run/lab-run.ts';

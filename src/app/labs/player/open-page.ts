@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { makePrivateDir } from '../../../cluster/state/state-dir.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
-import type { Context } from '../../commands/command.ts';
+import type { Context } from '../../cli/command.ts';
 import type { LabPlayer } from './lab-player.ts';
 import { openLabReport } from '../output/lab-report.ts';
 

@@ -1,4 +1,4 @@
-import type { StreamItem } from '../../commands/command.ts';
+import type { StreamItem } from '../../cli/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
@@ -18,7 +18,7 @@ import {
   blocksOf,
 } from '../lab.ts';
 import { LabRun, type RunSettings } from '../run/lab-run.ts';
-import type { Observation } from '../../observe/observation.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
 import { nameOfCommand } from './plain-command.ts';
 import { planLab } from './plan-screens.ts';
 import type { StepScreen } from './step-screen.ts';

@@ -1,4 +1,4 @@
-import type { Observation } from '../../observe/observation.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
 import { lineRefusal } from '../parse/line-refusal.ts';
 import { onlyLooks, type AnswerLine } from '../exercises/answer-lines.ts';
 import type { LabPlayerSettings } from './lab-player.ts';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Elsewhere, Invoked } from '../../commands/command.ts';
+import type { Elsewhere, Invoked } from '../../cli/command.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Invoke } from './lab-run.ts';
 import { loadExeca } from '../../../cluster/os/load-execa.ts';

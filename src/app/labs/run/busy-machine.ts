@@ -2,7 +2,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import type { Invoked } from '../../commands/command.ts';
+import type { Invoked } from '../../cli/command.ts';
 import type { CommandEnding } from '../../commands/shared/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 import { keptNames, listCheckedFields } from '../parse/saved-names.ts';

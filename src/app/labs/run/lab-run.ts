@@ -9,7 +9,7 @@ import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { readSaved } from '../../../cluster/state/saved-results.ts';
 import { clusterDir, makePrivateDir, removeTree } from '../../../cluster/state/state-dir.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { Elsewhere, Invoked } from '../../commands/command.ts';
+import type { Elsewhere, Invoked } from '../../cli/command.ts';
 import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
@@ -26,7 +26,7 @@ import type { LessonDrawer } from '../player/lesson.ts';
 import { mistake } from '../parse/mistake.ts';
 import { findClusterName, findFirstCluster, renameCluster } from './named-clusters.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import type { Observation } from '../../observe/observation.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
 import { findShownKeys } from '../player/plan-screens.ts';
 import { noStep } from './other-steps.ts';
 import { blankOut, fill } from '../parse/placeholders.ts';
@@ -44,7 +44,7 @@ import { respellNames } from '../../commands/line-names.ts';
 import { withPasted } from '../../../lib/pasted.ts';
 import { readEvent, type StoredEvent } from '../../../model/event.ts';
 import { isNamed } from '../../../replication/events/event.ts';
-import type { TrafficReader } from '../../observe/motion/seen-traffic.ts';
+import type { TrafficReader } from '../../watch/observe/motion/seen-traffic.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
 export type Invoke = (words: readonly string[], where: Elsewhere, signal?: AbortSignal) => Promise<Invoked>;
@@ -356,8 +356,8 @@ export class LabRun {
 
   /** Observes the cluster that a command has used. Null when it is not up. */
   async observe({ words, line }: Pick<CommandLine, 'words' | 'line'>): Promise<Observation | null> {
-    const { observeCluster } = await import('../../observe/observe-cluster.ts');
-    const { TrafficReader } = await import('../../observe/motion/seen-traffic.ts');
+    const { observeCluster } = await import('../../watch/observe/observe-cluster.ts');
+    const { TrafficReader } = await import('../../watch/observe/motion/seen-traffic.ts');
     const own = this.runDir.cluster;
     const name = findClusterName(renameCluster(words, findFirstCluster(this.lab), own)) ?? own;
     const observation = await this.#ask(name, (cluster) => {

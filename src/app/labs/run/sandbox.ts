@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
-import type { Observation } from '../../observe/observation.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
 import type { AnswerLine } from '../exercises/answer-lines.ts';
 import { runUntilFailure } from '../exercises/judge-task.ts';
 import type { LabPlayerSettings } from '../player/lab-player.ts';

@@ -1,4 +1,4 @@
-import type { Invoked } from '../../commands/command.ts';
+import type { Invoked } from '../../cli/command.ts';
 import type { CommandEnding } from '../../commands/shared/obstacle.ts';
 import type { LabStep } from './lab-run.ts';
 import { hideFolder } from './run-dir.ts';

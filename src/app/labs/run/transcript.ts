@@ -1,8 +1,8 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { hideSecrets } from '../../../lib/command-secrets.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import type { Observation } from '../../observe/observation.ts';
-import type { StoryCommand, StoryPart, TimeRange, Tone } from '../../page/page-data.ts';
+import type { Observation } from '../../watch/observe/observation.ts';
+import type { StoryCommand, StoryPart, TimeRange, Tone } from '../../report/page/page-data.ts';
 import { formatWallTime, listFacts } from '../../report/facts.ts';
 import type { LabPage } from '../../report/lab-page.ts';
 import {

@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
-import type { LabRequest } from '../../commands/command.ts';
+import type { LabRequest } from '../../cli/command.ts';
 import { wordFor } from '../catalogue.ts';
 import type { LabPlayer } from '../player/lab-player.ts';
 import { blocksOf, labelOfLab, type Lab } from '../lab.ts';
@@ -14,11 +14,11 @@ import { noProgress, readProgress, saveProgress, type LabProgress } from '../cou
 import { saidWithBusy } from '../run/step-output.ts';
 import { exitOf } from '../verdict.ts';
 import { openLabScreen } from './lab/screen.ts';
-import { wantsMotion } from '../../tui/slow-motion.ts';
+import { wantsMotion } from '../../watch/slow-motion.ts';
 import { completeLine } from '../../cli/complete/complete-line.ts';
 import { labAid } from '../lab-aid.ts';
 import { wantsColour } from '../../cli/output.ts';
-import type { ShowOptions } from '../../cli/show.ts';
+import type { ShowOptions } from '../../watch/commands/show.ts';
 
 /** Shows a lab, and then prints how it ended. Null for a lab that has only tasks, and so no commands for the screen. */
 export async function runLabOnScreen(

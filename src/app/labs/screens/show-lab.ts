@@ -1,6 +1,6 @@
-import type { LabAsked, LabRequest } from '../../commands/command.ts';
+import type { LabAsked, LabRequest } from '../../cli/command.ts';
 import type { TaskScreen } from '../aid.ts';
-import { canShow, type ShowOptions } from '../../cli/show.ts';
+import { canShow, type ShowOptions } from '../../watch/commands/show.ts';
 
 /**
  * Shows one lab on a screen. Null if it has to be printed as lines: without a terminal, for several labs, or with

@@ -1,9 +1,9 @@
 import type { TaskScreen } from '../aid.ts';
-import { wantsMotion } from '../../tui/slow-motion.ts';
+import { wantsMotion } from '../../watch/slow-motion.ts';
 import { openTaskScreen } from './task/screen.ts';
 import { completeLine } from '../../cli/complete/complete-line.ts';
 import { wantsColour } from '../../cli/output.ts';
-import type { ShowOptions } from '../../cli/show.ts';
+import type { ShowOptions } from '../../watch/commands/show.ts';
 
 export function runTasksOnScreen(
   [works, words]: Parameters<TaskScreen>,

@@ -1,4 +1,4 @@
-import { flag, text, withCompletion } from '../../commands/params.ts';
+import { flag, text, withCompletion } from '../../cli/params.ts';
 import { files } from '../../commands/shared/completes.ts';
 
 export const acceptOptions = {

@@ -5,7 +5,7 @@ import { closestWord } from '../../../lib/closest-word.ts';
 import { readSettings } from '../../../replication/single-leader/settings.ts';
 import type { DrillOptions, ScenarioSelection } from '../drill/options.ts';
 import { defaultWithinMs, drillScenarios, listChecked, scenarioNames } from '../drill/scenarios.ts';
-import { defineCommand, type Option } from '../../commands/command.ts';
+import { defineCommand, type Option } from '../../cli/command.ts';
 import {
   flag,
   lasting,
@@ -16,7 +16,7 @@ import {
   UsageError,
   verbatim,
   withCompletion,
-} from '../../commands/params.ts';
+} from '../../cli/params.ts';
 import { files, fixed } from '../../commands/shared/completes.ts';
 import { pickModeOptions, withModeFlags } from '../../commands/shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';

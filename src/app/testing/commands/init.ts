@@ -1,5 +1,5 @@
-import { defineCommand } from '../../commands/command.ts';
-import { choice } from '../../commands/params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { choice } from '../../cli/params.ts';
 import { copyExample, exampleNames, examples } from '../init/examples.ts';
 
 export const initCommand = defineCommand({

@@ -16,7 +16,7 @@ import { isSchemeOf } from '../../commands/shared/project/connection-strings.ts'
 import { isChecked, isNamed } from '../../commands/clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../../commands/clusters/env-option.ts';
 import { guardDatabase, type DatabaseGuard } from '../../commands/clusters/guard-database.ts';
-import type { Context } from '../../commands/command.ts';
+import type { Context } from '../../cli/command.ts';
 import { checkCommand, nameNewCluster, writePage, type CommandValues } from './program-cluster.ts';
 
 export async function hostUpstream(

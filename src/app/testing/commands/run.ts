@@ -1,5 +1,5 @@
-import { defineCommand } from '../../commands/command.ts';
-import { flag, lasting, repeated, text, withCompletion } from '../../commands/params.ts';
+import { defineCommand } from '../../cli/command.ts';
+import { flag, lasting, repeated, text, withCompletion } from '../../cli/params.ts';
 import { files } from '../../commands/shared/completes.ts';
 import { withModeFlags } from '../../commands/shared/mode-options.ts';
 import { programArgument, serveOptions } from './serve-options.ts';

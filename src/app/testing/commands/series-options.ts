@@ -1,5 +1,5 @@
 /** The options that `sweep` and `drill` share. */
-import { integerOr, text, withCompletion } from '../../commands/params.ts';
+import { integerOr, text, withCompletion } from '../../cli/params.ts';
 import { files } from '../../commands/shared/completes.ts';
 import { pickModeOptions } from '../../commands/shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';

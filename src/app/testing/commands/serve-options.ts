@@ -1,5 +1,5 @@
-import type { Option } from '../../commands/command.ts';
-import { parsedOption, text, UsageError, verbatim, withCompletion } from '../../commands/params.ts';
+import type { Option } from '../../cli/command.ts';
+import { parsedOption, text, UsageError, verbatim, withCompletion } from '../../cli/params.ts';
 import { withOption } from '../../commands/clusters/second-store.ts';
 import { files } from '../../commands/shared/completes.ts';
 

@@ -1,8 +1,8 @@
 import { findEngineOf } from '../../../engines/engine-names.ts';
 import { findKind, nameDefaultMode } from '../../../engines/engines.ts';
 import type { CheckedCluster } from '../run/start-check.ts';
-import type { Context } from '../../commands/command.ts';
-import { repeated, text, UsageError } from '../../commands/params.ts';
+import type { Context } from '../../cli/command.ts';
+import { repeated, text, UsageError } from '../../cli/params.ts';
 import { pickModeOptions } from '../../commands/shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
 import { defineCheckOption } from '../../commands/clusters/check-option.ts';

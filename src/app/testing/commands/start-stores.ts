@@ -8,7 +8,7 @@ import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { nameSecondCluster } from '../stores.ts';
-import type { Context } from '../../commands/command.ts';
+import type { Context } from '../../cli/command.ts';
 import { withCluster } from '../../commands/shared/with-cluster.ts';
 import { endStarted, startCluster, type StartedCluster } from '../../commands/clusters/start-cluster.ts';
 import { startOptions, type StartValues } from '../../commands/clusters/up-options.ts';

@@ -15,7 +15,7 @@ import {
   text,
   UsageError,
   withCompletion,
-} from '../../commands/params.ts';
+} from '../../cli/params.ts';
 import { files, fixed } from '../../commands/shared/completes.ts';
 import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';

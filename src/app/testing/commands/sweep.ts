@@ -1,7 +1,7 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findsCommits, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
-import { defineCommand } from '../../commands/command.ts';
+import { defineCommand } from '../../cli/command.ts';
 import { withModeFlags } from '../../commands/shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption } from './series-options.ts';
 import { programArgument } from './serve-options.ts';

@@ -1,5 +1,5 @@
 import { plain } from '../../../lib/style.ts';
-import type { PageRun, RequestChart } from '../../page/page-data.ts';
+import type { PageRun, RequestChart } from '../../report/page/page-data.ts';
 import { titleStore } from '../stores.ts';
 import { describeDrillEnd, headDrill, headScenario, listScenarioLines } from './drill-text.ts';
 import { weighScenario, type DrillReport, type ScenarioCourse, type ScenarioRun } from './result.ts';

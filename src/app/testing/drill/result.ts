@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { TimeRange } from '../../page/page-data.ts';
+import type { TimeRange } from '../../report/page/page-data.ts';
 import type { ProbeRun } from './recovery.ts';
 import type { ScenarioName } from './scenarios.ts';
 import { drillVerdicts, type ScenarioJudgement, type ScenarioWeight } from './verdicts.ts';

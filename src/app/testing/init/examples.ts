@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
 import { ownFile } from '../../../cluster/os/own-files.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
-import type { DocumentResult } from '../../commands/command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
 
 interface ExampleProject {
   readonly summary: string;

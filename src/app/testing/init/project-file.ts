@@ -12,7 +12,7 @@ import { countCells, shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { fold, textWidth } from '../../../lib/fold.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import type { DocumentResult } from '../../commands/command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
 import { table } from '../../text/table.ts';
 import { detectProject, type Detection } from './detect-project.ts';
 import { joinSome, type Finding, type ProjectKey } from './project.ts';

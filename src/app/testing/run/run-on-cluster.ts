@@ -13,7 +13,7 @@ import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { fold } from '../../../lib/fold.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
-import type { PageRun } from '../../page/page-data.ts';
+import type { PageRun } from '../../report/page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import {
   awaitUserProgram,

@@ -5,7 +5,7 @@ import type { ClusterEvent } from '../../../model/event.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import type { WriteObstacle } from '../../../replication/status/mode-page.ts';
 import { shardsOf } from '../../../replication/shard.ts';
-import type { TimeRange } from '../../page/page-data.ts';
+import type { TimeRange } from '../../report/page/page-data.ts';
 import { isNamed } from '../../../replication/events/event.ts';
 import { ReplayedCluster } from './replayed-cluster.ts';
 

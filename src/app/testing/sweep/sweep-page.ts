@@ -1,6 +1,6 @@
 import { plain } from '../../../lib/style.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import type { PageRun } from '../../page/page-data.ts';
+import type { PageRun } from '../../report/page/page-data.ts';
 import { prefixStore } from '../stores.ts';
 import { lossEffects, sweptEffects } from './plan.ts';
 import { groupRun, hasSlowTraps, labelRun, resultGroups, sortByGravity } from './result.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readWelcome } from '../../../../src/app/cli/welcome.ts';
+import { readWelcome } from '../../../../src/app/main/welcome.ts';
 import { labNames, ownLabs } from '../../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../../src/lib/style.ts';
 import { openAll, openLab } from '../../../../src/app/labs/catalogue.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../../src/app/labs/lab.ts';
 import type { LabStep } from '../../../../src/app/labs/run/lab-run.ts';
 import { noStep } from '../../../../src/app/labs/run/other-steps.ts';
-import type { Observation } from '../../../../src/app/observe/observation.ts';
+import type { Observation } from '../../../../src/app/watch/observe/observation.ts';
 import type { LabModelOptions } from '../../../../src/app/labs/screens/lab/model.ts';
 
 export const markedLab = `---

@@ -5,7 +5,7 @@ import type { ChaosStep } from '../../../../faults/chaos-plan.ts';
 import { workloadNames, workloads } from '../../../../verify/workloads/workloads.ts';
 import type { CheckReport } from '../../../../verify/checkers/check-report.ts';
 import { checkCommand } from '../check.ts';
-import { type Context, forCleanup } from '../../command.ts';
+import { type Context, forCleanup } from '../../../cli/command.ts';
 import { loadCommand } from '../load.ts';
 import { callCommand } from '../../shared/call-command.ts';
 import { waitCommand } from '../wait.ts';

@@ -11,7 +11,7 @@ import { openSinkStore } from '../../../../modes/single-leader/sink/stores.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../../cluster/state/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';
-import type { Context, DocumentResult } from '../../command.ts';
+import type { Context, DocumentResult } from '../../../cli/command.ts';
 import { withoutPassword } from '../../../../lib/url-password.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 

@@ -13,7 +13,7 @@ import { withLeaders } from '../../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
 import { positionView } from '../../../../replication/log/position-view.ts';
-import type { CommandResult, Context, StreamItem } from '../../command.ts';
+import type { CommandResult, Context, StreamItem } from '../../../cli/command.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
 import { withoutPassword } from '../../../../lib/url-password.ts';

@@ -4,7 +4,7 @@ import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count } from '../../../../lib/text.ts';
 import { epochView, positionView, type PositionView } from '../../../../replication/log/position-view.ts';
 import { formatEpoch, formatPosition } from '../../../../replication/log/position.ts';
-import type { DocumentResult, StreamItem } from '../../command.ts';
+import type { DocumentResult, StreamItem } from '../../../cli/command.ts';
 import { isBrief, type Style } from '../../../../lib/style.ts';
 import { table } from '../../../text/table.ts';
 import { escapeControls } from '../../../../lib/controls.ts';

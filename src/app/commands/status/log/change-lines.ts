@@ -4,7 +4,7 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { count } from '../../../../lib/text.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatPosition } from '../../../../replication/log/position.ts';
-import type { StreamItem } from '../../command.ts';
+import type { StreamItem } from '../../../cli/command.ts';
 import { cursorFormat, formatCursor, type Cursor } from './cursor.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 

@@ -1,8 +1,8 @@
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { formatHash, type Hash48 } from '../../../../lib/hash.ts';
 import { formatPosition, parsePosition, type Position } from '../../../../replication/log/position.ts';
-import type { Option } from '../../command.ts';
-import { UsageError, parsedOption } from '../../params.ts';
+import type { Option } from '../../../cli/command.ts';
+import { UsageError, parsedOption } from '../../../cli/params.ts';
 
 /**
  * A cursor in a log as text: `12`, `end`, `1@n1/12`, or `2=1@n1/12:3` after change 3 of an entry in shard 2. A cursor

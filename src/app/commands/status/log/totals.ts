@@ -4,7 +4,7 @@ import { entryBytes, isWriteEntry, type Entry } from '../../../../replication/lo
 import { logKinds, type LogKindName } from '../../../../replication/log/log-kinds.ts';
 import { formatPosition } from '../../../../replication/log/position.ts';
 import { changesOf } from '../../../../replication/store/rows.ts';
-import type { DocumentResult } from '../../command.ts';
+import type { DocumentResult } from '../../../cli/command.ts';
 
 /** The size of an entry, and the number of rows in it. `rows` is null if its kind does not name rows. */
 export function measureEntry({ at, chain, wall, writes, body }: Entry): {

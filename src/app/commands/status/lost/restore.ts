@@ -5,7 +5,7 @@ import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count, someOf } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { formatShardPosition } from '../../../../replication/log/token.ts';
-import type { CommandResult, Context } from '../../command.ts';
+import type { CommandResult, Context } from '../../../cli/command.ts';
 import { withUser, type User } from '../../shared/key-value.ts';
 import { quoted } from '../../../text/quoted.ts';
 import {

@@ -5,7 +5,7 @@ import { advise, type Advice } from '../../../../lib/advice.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { courseChallenges, type CourseChallenge } from '../../../../verify/challenges/course.ts';
 import { maelstromWorkloads } from '../../../../verify/workloads/messages/message-workloads.ts';
-import type { Context, DocumentResult } from '../../../commands/command.ts';
+import type { Context, DocumentResult } from '../../../cli/command.ts';
 import { table, type TableCell } from '../../../text/table.ts';
 import { readPasses, savePass } from '../../challenges/passes.ts';
 import type { FinishedChallenge } from '../../challenges/text.ts';

@@ -2,7 +2,7 @@ import { createChoiceRng } from '../../../../lib/choice-rng.ts';
 import { formatLog } from '../../challenges/evidence.ts';
 import type { ChallengeHost } from '../../challenges/host.ts';
 import { withOwnCluster } from '../../../commands/checks/own-cluster.ts';
-import type { Context } from '../../../commands/command.ts';
+import type { Context } from '../../../cli/command.ts';
 import { withCluster } from '../../../commands/shared/with-cluster.ts';
 
 /** The learner waits for the page, so it has at most so many operations, and as many messages. */

@@ -5,7 +5,7 @@ import { isolationLevels } from '../../../../verify/challenges/claims.ts';
 import { nemesisNames, planNemeses } from '../../../../verify/challenges/nemesis.ts';
 import type { MessageWorkload } from '../../../../verify/workloads/messages/message-workload.ts';
 import { topologyNames } from '../../../../verify/workloads/messages/topologies.ts';
-import type { Option, ValuesOf } from '../../../commands/command.ts';
+import type { Option, ValuesOf } from '../../../cli/command.ts';
 import {
   choice,
   integer,
@@ -13,7 +13,7 @@ import {
   parseWordOf,
   UsageError,
   withCompletion,
-} from '../../../commands/params.ts';
+} from '../../../cli/params.ts';
 import { fixed } from '../../../commands/shared/completes.ts';
 
 const usual = {

@@ -8,7 +8,7 @@ import { tryOr } from '../../../../lib/try-or.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { courseChallenges } from '../../../../verify/challenges/course.ts';
-import type { DocumentResult } from '../../../commands/command.ts';
+import type { DocumentResult } from '../../../cli/command.ts';
 
 const languages = new Map([
   ['.ts', { language: 'TypeScript', findRunner: findNode }],

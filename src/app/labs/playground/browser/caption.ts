@@ -1,5 +1,5 @@
 /** What stands below the drawing: the sentence of the step or the lesson of the story, and the buttons that lead on. */
-import { tag, type MarkupChild } from '../../../page/markup.ts';
+import { tag, type MarkupChild } from '../../../report/page/markup.ts';
 import { findFirstVariedStep } from '../examples.ts';
 import type { Moment } from '../moment.ts';
 import { listNextSteps, type NextStep } from '../next-steps.ts';

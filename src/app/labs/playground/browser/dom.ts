@@ -1,4 +1,4 @@
-import { joinMarkup, tag, type Markup, type MarkupChild } from '../../../page/markup.ts';
+import { joinMarkup, tag, type Markup, type MarkupChild } from '../../../report/page/markup.ts';
 import type { Moment } from '../moment.ts';
 import { findReply } from '../recording.ts';
 

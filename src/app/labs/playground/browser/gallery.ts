@@ -1,6 +1,6 @@
 /** The cards of the examples and tasks, in the order of the chapter: each mode has its examples, and then its task. */
 import { uncapitalize } from '../../../../lib/text.ts';
-import { tag, type Markup } from '../../../page/markup.ts';
+import { tag, type Markup } from '../../../report/page/markup.ts';
 import { examples } from '../examples.ts';
 import { parseSetup, playModes } from '../setup.ts';
 import type { PlayTask } from '../task.ts';

@@ -1,6 +1,6 @@
 /** The menu of a node, a link or a message. The clock stands still while it is open. */
 import { beginSentence } from '../../../../lib/text.ts';
-import { tag, type Markup } from '../../../page/markup.ts';
+import { tag, type Markup } from '../../../report/page/markup.ts';
 import { listLinkActions, listNodeActions, type Action } from '../actions.ts';
 import { findTextMistake, formatPut, isDrop } from '../command.ts';
 import { listRunning } from '../frame-facts.ts';

@@ -1,6 +1,6 @@
 /** The texts beside the drawing: the settings, the story so far, its script, and the task. */
 import { count } from '../../../../lib/text.ts';
-import { tag, type Markup, type MarkupChild } from '../../../page/markup.ts';
+import { tag, type Markup, type MarkupChild } from '../../../report/page/markup.ts';
 import type { Moment } from '../moment.ts';
 import { writeRealScript } from '../real-script.ts';
 import { findReply, type Recording } from '../recording.ts';

@@ -1,5 +1,5 @@
 /** Runs the clock of a player, connects the controls of the timeline, and redraws whatever depends on the moment. */
-import { tag } from '../../../page/markup.ts';
+import { tag } from '../../../report/page/markup.ts';
 import type { Moment } from '../moment.ts';
 import { Player } from '../player.ts';
 import { createStory, type Story } from '../story.ts';

@@ -5,7 +5,7 @@
 import type { NodeView } from '../../../../model/snapshot.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { runnableModes } from '../../../../replication/replicas.ts';
-import { joinMarkup, tag, type Markup, type MarkupChild } from '../../../page/markup.ts';
+import { joinMarkup, tag, type Markup, type MarkupChild } from '../../../report/page/markup.ts';
 import { readLink } from '../actions.ts';
 import { findCountdown, type Moment } from '../moment.ts';
 import { findReply } from '../recording.ts';

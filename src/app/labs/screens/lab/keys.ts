@@ -1,4 +1,4 @@
-import { motionSpeed, speedKeys } from '../../../tui/slow-motion.ts';
+import { motionSpeed, speedKeys } from '../../../watch/slow-motion.ts';
 import type { LabKeyEffect, LabModel } from './model.ts';
 
 /** A key, or several keys with the same effect. The footer and the handling of keys use these rows. */

@@ -10,13 +10,13 @@ import {
   startsAnew,
   type StepScreen,
 } from '../../player/step-screen.ts';
-import type { Observation } from '../../../observe/observation.ts';
+import type { Observation } from '../../../watch/observe/observation.ts';
 import type { LabStep } from '../../run/lab-run.ts';
 import { noProgress, type LabProgress } from '../../course/progress.ts';
-import { drawPicture } from '../../../tui/picture/picture.ts';
-import type { Size } from '../../../tui/scene.ts';
-import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../../../tui/glyphs.ts';
-import { MotionControl } from '../../../tui/motion-control.ts';
+import { drawPicture } from '../../../watch/picture/picture.ts';
+import type { Size } from '../../../watch/scene.ts';
+import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../../../watch/glyphs.ts';
+import { MotionControl } from '../../../watch/motion-control.ts';
 
 /** `question` is the page at which the reader starts the run, also in a lab without a question. */
 export type LabScreenPage = StepScreen | 'intro' | 'question' | 'explain' | 'failure' | 'end';

@@ -1,8 +1,8 @@
-import type { Observation } from '../../../observe/observation.ts';
-import { unicodeGlyphs } from '../../../tui/glyphs.ts';
+import type { Observation } from '../../../watch/observe/observation.ts';
+import { unicodeGlyphs } from '../../../watch/glyphs.ts';
 import { paintLine } from '../../../text/line.ts';
 import { painterOf } from '../../../text/painter.ts';
-import { drawPicture } from '../../../tui/picture/picture.ts';
+import { drawPicture } from '../../../watch/picture/picture.ts';
 
 /** Leaves room for a command above the picture and for the next one below it, in 24 rows. */
 const rows = 15;

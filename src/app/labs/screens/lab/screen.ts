@@ -1,11 +1,11 @@
 import type { LabPlayer } from '../../player/lab-player.ts';
 import type { CoursePosition } from '../../course/standing.ts';
 import type { LabProgress } from '../../course/progress.ts';
-import { ScreenSource } from '../../../tui/app.ts';
+import { ScreenSource } from '../../../watch/app.ts';
 import type { Painter } from '../../../text/line.ts';
-import { OnTerminal, sizeOf, type ScreenIo } from '../../../tui/on-terminal.ts';
+import { OnTerminal, sizeOf, type ScreenIo } from '../../../watch/on-terminal.ts';
 import { painterOf } from '../../../text/painter.ts';
-import { MotionTimer } from '../../../tui/motion-control.ts';
+import { MotionTimer } from '../../../watch/motion-control.ts';
 import { PromptView } from '../task/prompt-view.ts';
 import type { CompleteLine } from '../task/prompt-model.ts';
 import { WhatIfModel } from '../task/what-if-model.ts';

@@ -13,8 +13,8 @@ import {
   type Painter,
   type Span,
 } from '../../../text/line.ts';
-import { motionSpeed } from '../../../tui/slow-motion.ts';
-import { drawPicture } from '../../../tui/picture/picture.ts';
+import { motionSpeed } from '../../../watch/slow-motion.ts';
+import { drawPicture } from '../../../watch/picture/picture.ts';
 import type { PromptEntry, PromptModel } from './prompt-model.ts';
 
 /** The title, the rule below the head, the prompt and the footer. */

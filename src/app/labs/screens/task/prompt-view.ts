@@ -1,7 +1,7 @@
 import type { PromptEnding } from '../../aid.ts';
 import type { Painter } from '../../../text/line.ts';
-import { MotionTimer } from '../../../tui/motion-control.ts';
-import { sizeOf, type OnTerminal, type ScreenIo } from '../../../tui/on-terminal.ts';
+import { MotionTimer } from '../../../watch/motion-control.ts';
+import { sizeOf, type OnTerminal, type ScreenIo } from '../../../watch/on-terminal.ts';
 import { painterOf } from '../../../text/painter.ts';
 import { promptLines } from './frame.ts';
 import type { CompleteLine, PromptHost, PromptModel } from './prompt-model.ts';

@@ -1,7 +1,7 @@
 import type { PromptEnding, TaskSurroundings } from '../../aid.ts';
 import type { TaskWork } from '../../exercises/task-work.ts';
-import { ScreenSource } from '../../../tui/app.ts';
-import { OnTerminal } from '../../../tui/on-terminal.ts';
+import { ScreenSource } from '../../../watch/app.ts';
+import { OnTerminal } from '../../../watch/on-terminal.ts';
 import { PromptView, type PromptIo } from './prompt-view.ts';
 import { TaskModel } from './task-model.ts';
 

@@ -1,0 +1,53 @@
+import type { ReplayResult, ScreenResult } from '../cli/command.ts';
+import type { ViewName } from '../text/view-names.ts';
+import { diffShard } from '../../cluster/client/diff-cluster.ts';
+import { observeCluster } from './observe/observe-cluster.ts';
+import { ScreenModel } from './model.ts';
+import type { ScreenIo } from './on-terminal.ts';
+import { painterOf } from '../text/painter.ts';
+import { Player } from './replay/player.ts';
+import type { Size } from './scene.ts';
+import { requestEvents } from '../../cluster/control/client.ts';
+import { TrafficReader } from './observe/motion/seen-traffic.ts';
+
+/** One frame of a view as text, cut to `size`, and without the lines for keys. */
+export async function frameOnce(
+  screen: ScreenResult,
+  size: Size,
+  { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
+): Promise<string> {
+  using cluster = screen.cluster;
+  const { options } = screen;
+  const observation = await observeCluster(cluster, { traffic: new TrafficReader(cluster.dir, 'live') });
+  const { snapshot } = observation;
+  const model = new ScreenModel({
+    kind: cluster.kind,
+    snapshot,
+    view: options.view as ViewName,
+    ascii: options.ascii,
+    called,
+    painter: painterOf(colour),
+    size,
+    nowMs: 0,
+  });
+  model.add(await requestEvents(cluster));
+  if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
+  model.observed(observation);
+  return joinFrame(model);
+}
+
+/** The same for a time of a recorded run. */
+export function replayOnce(
+  replay: ReplayResult,
+  size: Size,
+  { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
+): string {
+  const { model } = new Player(replay, { called, painter: painterOf(colour), size });
+  // A small screen has only one line below the position.
+  return model.scene().small ? model.frame().slice(0, -1).join('\n') : joinFrame(model);
+}
+
+function joinFrame(model: ScreenModel): string {
+  // The last two lines are for messages and keys.
+  return model.frame().slice(0, -2).join('\n').trimEnd();
+}

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { chooseLoadCommand } from '../../../src/app/watch/client-keys.ts';
+import { kindOf } from '../../support/kinds.ts';
+import { healthy, told } from './story.ts';
+
+/** The words of the last command that these keys run. A string is typed, and a list names special keys. */
+function runKeys(...keys: readonly (string | readonly string[])[]): string {
+  const model = told([healthy(12, 10, 0)], { view: 'map' });
+  const effect = keys.flatMap((some) => Array.from(some, (key) => model.press(key))).at(-1);
+  return effect?.kind === 'run' ? effect.words.join(' ') : 'nothing';
+}
+
+const enter = ['enter'];
+
+test.for([
+  ['put city Oslo --at n1 --as alice', ['w', enter]],
+  ['put city Lima --at n2 --as bob', ['w', enter, ['right'], 'w', enter]],
+  ['get city --at n11 --as alice2', [['end', 'left'], 'v']],
+  ['get seat --at n1 --as alice', ['w', ['ctrl-w', 'ctrl-w'], 'seat 1', enter, 'v']],
+  ["put it's mine Lima --at n1 --as alice", [`:put "it's mine" Oslo`, enter, 'w', enter]],
+  ['get --at n1 --as alice -- -x', [':put -- -x 1', enter, 'v']],
+  ['get city --as eve --r 1 --at n1', ['V --as eve --r 1', enter]],
+  ['status', ['w', ['ctrl-u'], 'status', enter]],
+  ['put x 1', [':put x 1', enter]],
+] as const)('keys run `%s`', ([line, keys]) => {
+  expect(runKeys(...keys)).toBe(line);
+});
+
+test.for([
+  ['single-leader', 3, [], 'load register --read follower --background'],
+  ['single-leader', 1, [], 'load register --background'],
+  ['multi-leader', 3, [], 'load register --background'],
+  ['leaderless', 3, [], 'load register --r 1 --background'],
+  ['single-leader', 3, ['l1', 'l3'], 'load stop l3'],
+] as const)('%s, %i nodes, loads %j: l runs `%s`', ([mode, nodes, running, line]) => {
+  const scene = { ...told([healthy(nodes, 10, 0)]).scene(), kind: kindOf({ mode }) };
+  expect(chooseLoadCommand(scene, running).join(' ')).toBe(line);
+});
+
+test.for([
+  ['mariadb', 'multi-leader', 'session'],
+  ['postgres', 'multi-leader', 'session'],
+  ['postgres', 'single-leader', 'register'],
+  ['couchdb', 'multi-leader', 'register'],
+] as const)('%s, %s: l runs %s, which halts no replication', ([engine, mode, workload]) => {
+  const scene = { ...told([healthy(3, 10, 0)]).scene(), kind: kindOf({ engine, mode }) };
+  expect(chooseLoadCommand(scene, [])[1]).toBe(workload);
+});
+
+test('at 80×24, the footer and the first page of help have the keys of an experiment', () => {
+  const model = told([healthy(3, 10, 0)]);
+  expect(model.frame().at(-1)).toMatch(
+    /w write +v read +l load +x kill +s start +i cut off +h heal +\? help +q leave$/,
+  );
+  model.press('?');
+  expect(model.frame().map((line) => line.slice(2, 4))).toEqual(
+    expect.arrayContaining(['w ', 'v ', 'i ', 'h ', ': ', 'm ']),
+  );
+});
