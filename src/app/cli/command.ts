@@ -3,7 +3,7 @@ import type { ClusterConnection } from '../../cluster/client/cluster-connection.
 import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { InputSource } from '../../cluster/user-files/input.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
-import type { Completes } from '../commands/shared/completes.ts';
+import type { Completes } from './completes.ts';
 import type { ReplayedRun } from '../report/replayed-run.ts';
 import type { Style } from '../../lib/style.ts';
 import type { Advice } from '../../lib/advice.ts';

@@ -1,6 +1,7 @@
 import { exactDuration, formatDuration, parseDuration, waitable, longestForMs } from '../../lib/duration.ts';
 import type { Arg, Option } from './command.ts';
-import { fixed, type Completes, nodeWords } from '../commands/shared/completes.ts';
+import { nodeWords } from './cluster-words.ts';
+import { fixed, type Completes } from './completes.ts';
 
 /** The input cannot be used. The message says what was expected, as a phrase after "expected". */
 export class UsageError extends Error {

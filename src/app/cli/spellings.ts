@@ -3,7 +3,7 @@ import { matchExtension } from '../../cluster/user-files/read.ts';
 import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
 import { modeNames } from '../../replication/modes.ts';
 import type { Arg, Option } from './command.ts';
-import { wordsOfPlaceholder } from '../commands/shared/completes.ts';
+import { wordsOfPlaceholder } from './completes.ts';
 import { isProgramCommand } from '../commands/shared/program-commands.ts';
 
 /** An argument or an option with a value. */

@@ -5,7 +5,7 @@ import { notePasted } from '../../../src/app/cli/pasted-words.ts';
 import { route } from '../../../src/app/cli/route.ts';
 import { readLine } from '../../../src/app/cli/shell/line.ts';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
-import { wordsOfPlaceholder } from '../../../src/app/commands/shared/completes.ts';
+import { wordsOfPlaceholder } from '../../../src/app/cli/completes.ts';
 import { findSpelling, respell, type Valued } from '../../../src/app/cli/spellings.ts';
 import { readCommandLines } from '../../../src/app/labs/parse/command-lines.ts';
 import { findBrokenLimit, readAnswerLine } from '../../../src/app/labs/exercises/answer-lines.ts';

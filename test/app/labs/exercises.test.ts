@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { commands } from '../../../src/app/commands/commands.ts';
-import { files } from '../../../src/app/commands/shared/completes.ts';
+import { files } from '../../../src/app/cli/completes.ts';
 import { plain } from '../../../src/lib/style.ts';
 import {
   answerVocabulary,

@@ -1,13 +1,7 @@
 import type { Arg, Command, Option } from '../command.ts';
 import { commandNames, commands, isCommandName } from '../../commands/commands.ts';
-import {
-  clusterWords,
-  files,
-  nodeWords,
-  type Candidate,
-  type Completes,
-  type Known,
-} from '../../commands/shared/completes.ts';
+import { clusterWords, nodeWords } from '../cluster-words.ts';
+import { files, type Candidate, type Completes, type Known } from '../completes.ts';
 import { readAllTopics } from '../topics.ts';
 import { globalsOfCommand, wordsTaken } from '../global-options.ts';
 import { respellCommand } from '../../commands/line-names.ts';

@@ -1,4 +1,4 @@
-import type { Known } from '../../commands/shared/completes.ts';
+import type { Known } from '../completes.ts';
 import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir, stateRoot } from '../../../cluster/state/state-dir.ts';

@@ -20,7 +20,7 @@ import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { findMode, replicationModes } from '../../../replication/modes.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { defineCommand, type Context, type DocumentResult } from '../../cli/command.ts';
-import { fixed, wordFrom, type Candidate } from '../shared/completes.ts';
+import { fixed, wordFrom, type Candidate } from '../../cli/completes.ts';
 import { findModeMisfit, listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional, UsageError } from '../../cli/params.ts';

@@ -2,7 +2,7 @@ import { errorTable, type ErrorCode } from '../../../cluster/control/errors/erro
 import { describeErrorCode, usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../../cli/command.ts';
-import { fixed } from '../shared/completes.ts';
+import { fixed } from '../../cli/completes.ts';
 import { withCompletion, optional } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table } from '../../text/table.ts';

@@ -4,7 +4,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { maxNodes } from '../../../model/spec.ts';
 import { defineCommand } from '../../cli/command.ts';
-import { fixed } from '../shared/completes.ts';
+import { fixed } from '../../cli/completes.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';

@@ -18,7 +18,7 @@ import { checkText } from './check-text.ts';
 import { checkInThread } from '../shared/check-thread.ts';
 import type { ToChecker } from '../shared/check-worker.ts';
 import { defineCommand, type Context } from '../../cli/command.ts';
-import { listOf } from '../shared/completes.ts';
+import { listOf } from '../../cli/completes.ts';
 import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
 import { withCompletion, duration, flag, oneOf, optional, text, UsageError } from '../../cli/params.ts';

@@ -4,7 +4,7 @@ import { tooDeep } from '../../../cluster/user-files/read.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../../cli/command.ts';
-import { completesCommandLine } from '../shared/completes.ts';
+import { completesCommandLine } from '../../cli/completes.ts';
 import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
 import { isMachineError, type CommandEnding } from '../shared/obstacle.ts';
 import { withCompletion, required, UsageError, verbatim } from '../../cli/params.ts';

@@ -5,7 +5,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../../cli/command.ts';
 import { openInputs } from './expect-inputs.ts';
-import { files } from '../shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 import { withCompletion, duration, required, text } from '../../cli/params.ts';
 import type { Style } from '../../../lib/style.ts';
 

@@ -15,7 +15,7 @@ import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts
 import type { Workload } from '../../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import type { Option, ValuesOf } from '../../cli/command.ts';
-import { completesRead } from '../shared/completes.ts';
+import { completesRead } from '../../cli/cluster-words.ts';
 import { regionOption } from '../shared/key-value.ts';
 import { parseIdentity, sessionOptions } from '../shared/session-options.ts';
 import {

@@ -12,7 +12,7 @@ import { trialOf } from '../../../verify/sim/trials.ts';
 import { maxNodes } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
 import { defineCommand, type StreamItem } from '../../cli/command.ts';
-import { fixed } from '../shared/completes.ts';
+import { fixed } from '../../cli/completes.ts';
 import {
   integer,
   integerOr,

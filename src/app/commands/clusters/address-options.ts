@@ -1,6 +1,6 @@
 import { addressSettings, defaultAddressBehaviour, type AddressSettingName } from '../../../model/address.ts';
 import { integer, text, UsageError, withCompletion } from '../../cli/params.ts';
-import { fixed } from '../shared/completes.ts';
+import { fixed } from '../../cli/completes.ts';
 
 /** The options of the cluster address and of the followers' address. Kept data decide those that are absent. */
 export const addressOptions = {

@@ -5,7 +5,7 @@ import { readChoice } from '../../../cluster/servers/server-choice.ts';
 import { engineWords, findEngineOf, secondStoreWords } from '../../../engines/engine-names.ts';
 import { engines } from '../../../engines/engines.ts';
 import { parsedOption, UsageError, withCompletion } from '../../cli/params.ts';
-import { fixedAnd } from '../shared/completes.ts';
+import { fixedAnd } from '../../cli/completes.ts';
 import { listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
 
 const mainEngines = engines.filter((engine) => engine.database !== null && hasSql(engine));

@@ -9,7 +9,7 @@ import type { ClusterSpec } from '../../../model/spec.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../../cli/command.ts';
 import { parsedOption, UsageError, withCompletion } from '../../cli/params.ts';
-import { wordFrom } from '../shared/completes.ts';
+import { wordFrom } from '../../cli/completes.ts';
 import { defaultLagTarget, describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
 import type { Lagging } from '../../../cluster/servers/lagging.ts';
 

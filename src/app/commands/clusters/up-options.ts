@@ -4,7 +4,7 @@ import { maxNodes, type Durability, defaultEngine } from '../../../model/spec.ts
 import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { Option, ValuesOf } from '../../cli/command.ts';
-import { files, fixed, fixedAnd } from '../shared/completes.ts';
+import { files, fixed, fixedAnd } from '../../cli/completes.ts';
 import { withCompletion, oneOf, repeated, text, choice, integer } from '../../cli/params.ts';
 import { presetOption } from '../shared/presets.ts';
 import type { DatabaseGuard } from './guard-database.ts';

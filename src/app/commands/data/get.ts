@@ -26,7 +26,7 @@ import {
 } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
 import { keyArg } from '../shared/values.ts';
-import { completesRead } from '../shared/completes.ts';
+import { completesRead } from '../../cli/cluster-words.ts';
 import { withCompletion, text, nodeOption } from '../../cli/params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';

@@ -8,7 +8,7 @@ import { warnOfHints } from '../shared/holders.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord, countedMore, valueOfBytes, keyArg } from '../shared/values.ts';
 import { siblingsIn } from '../../../cluster/client/node-connection.ts';
-import { files } from '../shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 import { quoted } from '../../text/quoted.ts';
 import { writeLevel } from '../shared/replica-options.ts';
 import { readInput } from '../../../cluster/user-files/input.ts';

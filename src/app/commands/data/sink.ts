@@ -5,7 +5,7 @@ import { describeRepeatedField } from '../../../lib/repeated-fields.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand, type Context } from '../../cli/command.ts';
 import { warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
-import { files, fixed } from '../shared/completes.ts';
+import { files, fixed } from '../../cli/completes.ts';
 import { withCompletion, flag, oneOf, required, several, text, nodeOption } from '../../cli/params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';

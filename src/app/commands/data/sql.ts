@@ -18,7 +18,8 @@ import { changesSchema, onlyReads, skimStatements, abridgeSql } from '../../../r
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../../cli/command.ts';
 import { asAppOption, writeAmongTraps } from '../shared/as-app.ts';
-import { completesRead, files } from '../shared/completes.ts';
+import { completesRead } from '../../cli/cluster-words.ts';
+import { files } from '../../cli/completes.ts';
 import {
   lostNote,
   nameWrite,

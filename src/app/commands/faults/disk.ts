@@ -8,7 +8,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand, type Context, type DocumentResult } from '../../cli/command.ts';
 import { injectOnNode } from './node-fault.ts';
 import { forOption } from './fault-command.ts';
-import { fixed, type Completes, wordFrom } from '../shared/completes.ts';
+import { fixed, type Completes, wordFrom } from '../../cli/completes.ts';
 import { withCompletion, optional, required, nodeArg } from '../../cli/params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { tryOr } from '../../../lib/try-or.ts';

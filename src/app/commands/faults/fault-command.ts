@@ -25,7 +25,7 @@ import {
   type Option,
   type DocumentResult,
 } from '../../cli/command.ts';
-import { endpointWords } from '../shared/completes.ts';
+import { endpointWords } from '../../cli/cluster-words.ts';
 import { replacedText } from '../../text/fault-text.ts';
 import { flag, lasting } from '../../cli/params.ts';
 import { advise } from '../../../lib/advice.ts';

@@ -5,7 +5,7 @@ import { fold } from '../../../lib/fold.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand } from '../../cli/command.ts';
-import { faultWords } from '../shared/completes.ts';
+import { faultWords } from '../../cli/cluster-words.ts';
 import { effectText } from '../../text/fault-text.ts';
 import { withCompletion, several } from '../../cli/params.ts';
 import { formatEventNumber } from '../../text/event-number.ts';

@@ -9,7 +9,7 @@ import { regionNames } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type Context } from '../../cli/command.ts';
 import { flag, optional, withCompletion } from '../../cli/params.ts';
-import { nodeWords } from '../shared/completes.ts';
+import { nodeWords } from '../../cli/cluster-words.ts';
 import { defaultLagTarget, describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { forOption, injectFault, understandFault } from './fault-command.ts';

@@ -1,5 +1,5 @@
 import { lanes, builtInClasses } from '../../../replication/messages/message-class.ts';
-import { fixed, listOf } from '../shared/completes.ts';
+import { fixed, listOf } from '../../cli/completes.ts';
 import { faultCommand } from './fault-command.ts';
 import { withCompletion, flag, required, text } from '../../cli/params.ts';
 import { measuredNames } from '../../../model/measured-latency.ts';

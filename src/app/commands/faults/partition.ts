@@ -1,5 +1,5 @@
 import { faultCommand, resetOption } from './fault-command.ts';
-import { groupWords } from '../shared/completes.ts';
+import { groupWords } from '../../cli/cluster-words.ts';
 import { withCompletion, required } from '../../cli/params.ts';
 
 export const partitionCommand = faultCommand({

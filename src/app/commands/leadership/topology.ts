@@ -6,7 +6,7 @@ import type { RegionReplicaReport } from '../../../replication/multi-leader/obse
 import { isActiveRegion, type RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { topologyKinds } from '../../../replication/multi-leader/topology.ts';
 import { defineCommand } from '../../cli/command.ts';
-import { fixed } from '../shared/completes.ts';
+import { fixed } from '../../cli/completes.ts';
 import { withCompletion, optional } from '../../cli/params.ts';
 import { table, type TableCell } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';

@@ -5,7 +5,7 @@ import { engineWords, findEngineByAlias, findEngineOf } from '../../../engines/e
 import { closestWord } from '../../../lib/closest-word.ts';
 import { foreignServers } from './project/variable-names.ts';
 import { notOneOf, UsageError } from '../../cli/params.ts';
-import type { Candidate } from './completes.ts';
+import type { Candidate } from '../../cli/completes.ts';
 
 /** Says why this version of a server cannot run the mode with its default options; null if it can. */
 export function findModeMisfit(mode: EngineMode, installation: Installation): string | null {

@@ -10,7 +10,7 @@ import { hasRecording, readRecording } from '../../../cluster/recording/read-rec
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import { clusterNamePattern } from '../../../model/spec.ts';
 import type { Context } from '../../cli/command.ts';
-import { type Candidate, type Completes, wordFrom } from './completes.ts';
+import { type Candidate, type Completes, wordFrom } from '../../cli/completes.ts';
 import { historyFile, isLoadId } from './histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';
 import { findLabFile, isLab, labNames, ownLabs } from './lab-names.ts';

@@ -1,7 +1,7 @@
 import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, manualHistory, paths, historiesOf } from '../../../cluster/state/state-dir.ts';
-import { type Completes, wordFrom } from './completes.ts';
+import { type Completes, wordFrom } from '../../cli/completes.ts';
 import type { Context } from '../../cli/command.ts';
 
 /** True for the id of a load, which is also the name of its history. */

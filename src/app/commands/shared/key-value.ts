@@ -43,7 +43,7 @@ import {
   type HolderFields,
 } from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
-import { regionWords } from './completes.ts';
+import { regionWords } from '../../cli/cluster-words.ts';
 import { withCompletion, text, nodeOption } from '../../cli/params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';

@@ -6,6 +6,7 @@ import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { ownFile } from '../../../cluster/os/own-files.ts';
+import { wordFrom, type Completes } from '../../cli/completes.ts';
 
 /** The folder of the labs that come with replab. */
 export function ownLabs(): string {
@@ -137,3 +138,10 @@ function peekText(path: string): string {
     return '';
   }
 }
+
+export const labWords: Completes = wordFrom(() =>
+  [...labNames(ownLabs()), ...labsHere(), ...labAndScriptNames('.').filter(isScriptName)].map((word) => ({
+    word,
+    means: 'a lab',
+  })),
+);

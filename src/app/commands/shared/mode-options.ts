@@ -7,7 +7,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Option } from '../../cli/command.ts';
-import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
+import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from '../../cli/completes.ts';
 import { engines, findKind } from '../../../engines/engines.ts';
 import { defaultEngine } from '../../../model/spec.ts';
 import { addressSettings } from '../../../model/address.ts';

@@ -4,7 +4,8 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { isNodeId, nodeList } from '../../../replication/node-id.ts';
 import type { Context } from '../../cli/command.ts';
-import { nodeWords, regionWords, type Completes, wordFrom } from './completes.ts';
+import { nodeWords, regionWords } from '../../cli/cluster-words.ts';
+import { type Completes, wordFrom } from '../../cli/completes.ts';
 
 export const regionOrNodeWords: Completes = wordFrom((known, before) =>
   [regionWords, nodeWords]

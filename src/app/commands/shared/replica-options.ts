@@ -4,7 +4,8 @@ import { levelForm, levelOf, levelsText, levelWords } from '../../../replication
 import { replicationModes } from '../../../replication/modes.ts';
 import type { Accepted } from '../../../replication/requests/accepted.ts';
 import type { Option } from '../../cli/command.ts';
-import { nodeWords, ofPlaceholder } from './completes.ts';
+import { nodeWords } from '../../cli/cluster-words.ts';
+import { ofPlaceholder } from '../../cli/completes.ts';
 import { withCompletion, flag, text, UsageError } from '../../cli/params.ts';
 
 function levelOption(summary: string): Option<string | null> {

@@ -1,5 +1,5 @@
 import { maxShards } from '../../../replication/shard.ts';
-import { shardWords } from './completes.ts';
+import { shardWords } from '../../cli/cluster-words.ts';
 import { withCompletion, integer } from '../../cli/params.ts';
 
 /** `--shard`; null if it is absent. */

@@ -6,7 +6,7 @@ import { onlyCluster, recordOrThrow } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, paths } from '../../../cluster/state/state-dir.ts';
 import { defineCommand, type StreamItem } from '../../cli/command.ts';
-import { logWords } from '../shared/completes.ts';
+import { logWords } from '../../cli/cluster-words.ts';
 import { withCompletion, flag, integerOr, required } from '../../cli/params.ts';
 
 export const logsCommand = defineCommand({

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand } from '../../cli/command.ts';
-import { files } from '../shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 import { withCompletion, span, integer, lasting, optional, text } from '../../cli/params.ts';
 import { adviseOnLab, findRun, runSummary, runWords } from '../shared/find-run.ts';
 

@@ -11,7 +11,7 @@ import { verdictExits } from '../../commands/checks/check.ts';
 import { refuseProgramInLab } from '../../commands/clusters/setup-command.ts';
 import { defineCommand, type Context, type DocumentResult } from '../../cli/command.ts';
 import { flag, optional, several, text, withCompletion } from '../../cli/params.ts';
-import { files, fixed } from '../../commands/shared/completes.ts';
+import { files, fixed } from '../../cli/completes.ts';
 import { earnPass, listCourse, repeatAttempt, showPage } from './challenge/course.ts';
 import {
   buildChallenge,

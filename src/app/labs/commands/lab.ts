@@ -7,9 +7,9 @@ import {
   type LabAsked,
   type ValuesOf,
 } from '../../cli/command.ts';
-import { files, fixed, labWords, listOf } from '../../commands/shared/completes.ts';
+import { labWords, labNames, ownLabs } from '../../commands/shared/lab-names.ts';
+import { files, fixed, listOf } from '../../cli/completes.ts';
 import { parseClusterEngine } from '../../commands/shared/nearest-cluster.ts';
-import { labNames, ownLabs } from '../../commands/shared/lab-names.ts';
 import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import {

@@ -8,7 +8,7 @@ import { describeBytes } from '../../../lib/size.ts';
 import { readBuilt } from '../../report/page/standalone.ts';
 import { defineCommand } from '../../cli/command.ts';
 import { optional, withCompletion } from '../../cli/params.ts';
-import { files } from '../../commands/shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 
 const defaultFile = 'replab-playground.html';
 

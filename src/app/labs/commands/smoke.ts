@@ -11,7 +11,7 @@ import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
 import { modeNames, type ModeName } from '../../../replication/modes.ts';
 import { defineCommand } from '../../cli/command.ts';
 import { choice, flag, text, withCompletion } from '../../cli/params.ts';
-import { files, fixed } from '../../commands/shared/completes.ts';
+import { files, fixed } from '../../cli/completes.ts';
 import { findModeMisfit, parseEngineWord } from '../../commands/shared/engine-option.ts';
 import { ownLabs } from '../../commands/shared/lab-names.ts';
 import { askForLabs, defaultLabOptions } from './lab.ts';

@@ -1,5 +1,5 @@
 import { flag, text, withCompletion } from '../../cli/params.ts';
-import { files } from '../../commands/shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 
 export const acceptOptions = {
   accept: flag('record the current results as accepted, so that only new findings fail'),

@@ -17,7 +17,7 @@ import {
   verbatim,
   withCompletion,
 } from '../../cli/params.ts';
-import { files, fixed } from '../../commands/shared/completes.ts';
+import { files, fixed } from '../../cli/completes.ts';
 import { pickModeOptions, withModeFlags } from '../../commands/shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';

@@ -1,6 +1,6 @@
 import { defineCommand } from '../../cli/command.ts';
 import { flag, lasting, repeated, text, withCompletion } from '../../cli/params.ts';
-import { files } from '../../commands/shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 import { withModeFlags } from '../../commands/shared/mode-options.ts';
 import { programArgument, serveOptions } from './serve-options.ts';
 import { startOptions } from '../../commands/clusters/up-options.ts';

@@ -1,6 +1,6 @@
 /** The options that `sweep` and `drill` share. */
 import { integerOr, text, withCompletion } from '../../cli/params.ts';
-import { files } from '../../commands/shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 import { pickModeOptions } from '../../commands/shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
 import { startDefaults, startOptions, type StartValues } from '../../commands/clusters/up-options.ts';

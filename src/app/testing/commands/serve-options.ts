@@ -1,7 +1,7 @@
 import type { Option } from '../../cli/command.ts';
 import { parsedOption, text, UsageError, verbatim, withCompletion } from '../../cli/params.ts';
 import { withOption } from '../../commands/clusters/second-store.ts';
-import { files } from '../../commands/shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 
 export const programArgument = withCompletion(
   files,

@@ -16,7 +16,7 @@ import {
   UsageError,
   withCompletion,
 } from '../../cli/params.ts';
-import { files, fixed } from '../../commands/shared/completes.ts';
+import { files, fixed } from '../../cli/completes.ts';
 import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
 import { splitStore } from '../../commands/clusters/second-store.ts';

@@ -4,7 +4,7 @@ import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../../cli/command.ts';
 import { withCompletion, span, flag, oneOf, text, UsageError, parsedOption } from '../../cli/params.ts';
 import { runSummary, runWords } from '../../commands/shared/find-run.ts';
-import { files } from '../../commands/shared/completes.ts';
+import { files } from '../../cli/completes.ts';
 import { pushed } from '../../commands/shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { openReplay } from './watch-replay.ts';

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { replicationModes } from '../../../../src/replication/modes.ts';
 import { complete } from '../../../../src/app/cli/complete/complete.ts';
 import { commandNames } from '../../../../src/app/commands/commands.ts';
-import type { Known } from '../../../../src/app/commands/shared/completes.ts';
+import type { Known } from '../../../../src/app/cli/completes.ts';
 import type { ClusterRecord } from '../../../../src/cluster/state/cluster-record.ts';
 import { clusterDir, paths } from '../../../../src/cluster/state/state-dir.ts';
 import { tempDir } from '../../../support/until.ts';

@@ -14,7 +14,7 @@ import {
   UsageError,
   withCompletion,
 } from '../../../cli/params.ts';
-import { fixed } from '../../../commands/shared/completes.ts';
+import { fixed } from '../../../cli/completes.ts';
 
 const usual = {
   nodes: 3,
