@@ -1,11 +1,5 @@
-import type {
-  Context,
-  LabRequest,
-  ReplayResult,
-  ScreenResult,
-  ShellResult,
-  PrintedError,
-} from './command.ts';
+import type { Context, LabRequest, ShellResult, PrintedError } from './command.ts';
+import type { WatchedRun, WatchedCluster } from '../watch/watched.ts';
 import type { TaskScreen } from '../labs/aid.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output, OutputStreams } from './output.ts';
@@ -26,7 +20,7 @@ export interface Host extends OutputStreams {
    * lines.
    */
   readonly show:
-    | ((screen: ScreenResult | ReplayResult, output: Output, signal: AbortSignal) => Promise<boolean>)
+    | ((screen: WatchedCluster | WatchedRun, output: Output, signal: AbortSignal) => Promise<boolean>)
     | null;
   /** Shows a lab on a screen and returns the exit code; null if the lab has to be printed as lines. */
   readonly showLab?: (

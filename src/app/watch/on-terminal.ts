@@ -16,6 +16,15 @@ export interface ScreenIo {
   readonly signal: AbortSignal;
   /** Called with a function that gives the terminal back, so that a message can be printed before the process ends. */
   onOpen(close: () => void): void;
+  /**
+   * Completes a line at a prompt: returns whole words, and the part of the line that they replace. `before` has the options
+   * that name the prompt's cluster, and `root` is its state directory if that is not the user's own.
+   */
+  complete(
+    line: string,
+    before: readonly string[],
+    root?: string,
+  ): Promise<readonly [readonly string[], string]>;
 }
 
 /** Shows a `ScreenSource` on the whole terminal, until `end`, `fail` or the signal closes it. */

@@ -1,4 +1,4 @@
-import type { ReplayResult, ScreenResult } from '../cli/command.ts';
+import type { WatchedRun, WatchedCluster } from './watched.ts';
 import type { ViewName } from '../text/view-names.ts';
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
@@ -12,7 +12,7 @@ import { TrafficReader } from './observe/motion/seen-traffic.ts';
 
 /** One frame of a view as text, cut to `size`, and without the lines for keys. */
 export async function frameOnce(
-  screen: ScreenResult,
+  screen: WatchedCluster,
   size: Size,
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): Promise<string> {
@@ -38,7 +38,7 @@ export async function frameOnce(
 
 /** The same for a time of a recorded run. */
 export function replayOnce(
-  replay: ReplayResult,
+  replay: WatchedRun,
   size: Size,
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): string {

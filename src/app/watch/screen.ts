@@ -1,4 +1,4 @@
-import type { ScreenResult } from '../cli/command.ts';
+import type { WatchedCluster } from './watched.ts';
 import type { ViewName } from '../text/view-names.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { LiveObserver } from './observe/live-observer.ts';
@@ -20,7 +20,7 @@ import { formatEventNumber } from '../text/event-number.ts';
  * Shows a cluster until the user leaves, the cluster ends or the signal aborts. Returns a text that says why the screen
  * has closed. Gives the terminal back before it returns or throws.
  */
-export async function showScreen(screen: ScreenResult, io: ScreenIo): Promise<string> {
+export async function showScreen(screen: WatchedCluster, io: ScreenIo): Promise<string> {
   using cluster = screen.cluster;
   const { options } = screen;
   const snapshot = await cluster.freshSnapshot();
@@ -40,7 +40,7 @@ export async function showScreen(screen: ScreenResult, io: ScreenIo): Promise<st
 }
 
 class Screen {
-  readonly #screen: ScreenResult;
+  readonly #screen: WatchedCluster;
   readonly #model: ScreenModel;
   readonly #stage: Renderer;
   readonly #diffs: DiffReader;
@@ -52,7 +52,7 @@ class Screen {
   /** Presses of `l` wait for each other, so that the second one stops the load that the first one starts. */
   #loadToggles: Promise<void> = Promise.resolve();
 
-  constructor(screen: ScreenResult, io: ScreenIo, model: ScreenModel, whole: Snapshot) {
+  constructor(screen: WatchedCluster, io: ScreenIo, model: ScreenModel, whole: Snapshot) {
     this.#whole = whole;
     this.#screen = screen;
     this.#called = io.called;
@@ -183,7 +183,7 @@ const longest = '30s';
 
 /** Runs a command line for the cluster on the screen, unless it names another one. */
 async function invoked(
-  { cluster, invoke }: Pick<ScreenResult, 'cluster' | 'invoke'>,
+  { cluster, invoke }: Pick<WatchedCluster, 'cluster' | 'invoke'>,
   words: readonly string[],
 ): Promise<CommandEnd> {
   const globals = ['-c', cluster.name, '--timeout', longest, '-q'];

@@ -1,4 +1,4 @@
-import type { ReplayResult, ScreenResult } from '../../cli/command.ts';
+import type { WatchedRun, WatchedCluster } from '../watched.ts';
 import { withCommand } from '../../cli/called-as.ts';
 import { wantsColour, type Output } from '../../cli/output.ts';
 import { trustColours } from '../../cli/guard.ts';
@@ -14,7 +14,7 @@ export interface ShowOptions {
 
 /** Loads the code of screens and shows one. False if the result has to be printed as lines. */
 export async function show(
-  result: ScreenResult | ReplayResult,
+  result: WatchedCluster | WatchedRun,
   { output, signal, onOpen }: ShowOptions,
 ): Promise<boolean> {
   const { stdin, stdout, env } = process;
@@ -36,7 +36,8 @@ export async function show(
   }
   // React reads this when it is loaded, and is several times slower without it.
   env['NODE_ENV'] = 'production';
-  const io = { stdin, stdout, colour, called, signal, onOpen };
+  const { completeLine: complete } = await import('../../cli/complete/complete-line.ts');
+  const io = { stdin, stdout, colour, called, signal, onOpen, complete };
   if (result.kind === 'replay') {
     const { showReplay } = await import('../replay/screen.ts');
     await showReplay(result, io);

@@ -1,5 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import type { Context, ReplayResult, StreamItem } from '../../cli/command.ts';
+import type { Context, StreamItem } from '../../cli/command.ts';
+import type { WatchedRun } from '../watched.ts';
 import { countUntil, prepareReplay, type ReplayedRun } from '../../report/replayed-run.ts';
 import { findRun, openRun } from '../../commands/shared/find-run.ts';
 import { pushed } from '../../commands/shared/streams.ts';
@@ -15,8 +16,8 @@ export async function openReplay(
   context: Context,
   given: string,
   atMs: number | null,
-  options: ReplayResult['options'],
-): Promise<ReplayResult> {
+  options: WatchedRun['options'],
+): Promise<WatchedRun> {
   context.progress('reading the recording');
   const { recording, fromMs, toMs } = openRun(findRun(context, given));
   const run = prepareReplay(await loadClientKind(recording.spec), recording, fromMs, toMs);

@@ -1,4 +1,4 @@
-import type { ReplayResult } from '../../cli/command.ts';
+import type { WatchedRun } from '../watched.ts';
 import type { ViewName } from '../../text/view-names.ts';
 import { ScreenModel, type ModelOptions } from '../model.ts';
 import { ReplayTimeline } from './timeline.ts';
@@ -17,7 +17,7 @@ export class Player {
   #playback: PlaybackState;
 
   constructor(
-    { run, startMs, plays, options }: Omit<ReplayResult, 'kind' | 'stream'>,
+    { run, startMs, plays, options }: Omit<WatchedRun, 'kind' | 'stream'>,
     screen: Pick<ModelOptions, 'called' | 'painter' | 'size'>,
   ) {
     this.#timeline = new ReplayTimeline(run);

@@ -1,4 +1,4 @@
-import type { ReplayResult } from '../../cli/command.ts';
+import type { WatchedRun } from '../watched.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
 import { painterOf } from '../../text/painter.ts';
 import { Renderer } from '../renderer.ts';
@@ -10,7 +10,7 @@ const maxLateMs = 1000;
 const minIntervalMs = 15;
 
 /** Plays a run until the user leaves or the signal aborts. Gives the terminal back before it returns or throws. */
-export async function showReplay(replay: ReplayResult, io: ScreenIo): Promise<void> {
+export async function showReplay(replay: WatchedRun, io: ScreenIo): Promise<void> {
   const everyMs = Math.max(minIntervalMs, replay.options.everyMs);
   const player = new Player(replay, {
     called: io.called,
