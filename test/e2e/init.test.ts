@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { applyOptionsFile } from '../../src/app/commands/clusters/options-file.ts';
+import { applyOptionsFile } from '../../src/app/main/options-file.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
 import { drillCommand } from '../../src/app/testing/commands/drill.ts';
 import { exampleNames } from '../../src/app/testing/init/examples.ts';

@@ -31,7 +31,7 @@ import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';
 import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
-import type { UsedOptionsFile } from '../commands/clusters/options-file.ts';
+import type { UsedOptionsFile } from '../main/options-file.ts';
 import type { ParsedCommand } from './parse.ts';
 import { logCommandLine, logEndedLine, type RunningLine } from './log-line.ts';
 import { respellOption } from '../commands/line-names.ts';
@@ -195,7 +195,7 @@ class Line {
       parsed.given['file']?.[0] ?? usual.map(matchExtension).find((name) => existsSync(name)) ?? 'none';
     return path === 'none'
       ? null
-      : (await import('../commands/clusters/options-file.ts')).applyOptionsFile(command, parsed, path);
+      : (await import('../main/options-file.ts')).applyOptionsFile(command, parsed, path);
   }
 
   private async runInput(

@@ -1,5 +1,5 @@
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
-import { findObstacle } from '../commands/shared/obstacle.ts';
+import { findObstacle } from '../cli/obstacle.ts';
 
 /** The result of a command, a question or a whole lab. */
 export type LabVerdict = (typeof order)[number];

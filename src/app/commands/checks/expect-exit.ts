@@ -6,7 +6,7 @@ import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../../cli/command.ts';
 import { completesCommandLine } from '../../cli/completes.ts';
 import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
-import { isMachineError, type CommandEnding } from '../shared/obstacle.ts';
+import { isMachineError, type CommandEnding } from '../../cli/obstacle.ts';
 import { withCompletion, required, UsageError, verbatim } from '../../cli/params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';

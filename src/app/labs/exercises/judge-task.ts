@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
-import { findObstacle, type CommandEnding } from '../../commands/shared/obstacle.ts';
+import { findObstacle, type CommandEnding } from '../../cli/obstacle.ts';
 import type { LabPlayerSettings } from '../player/lab-player.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../run/lab-run.ts';

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Invoked } from '../../cli/command.ts';
-import type { CommandEnding } from '../../commands/shared/obstacle.ts';
+import type { CommandEnding } from '../../cli/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 import { keptNames, listCheckedFields } from '../parse/saved-names.ts';
 import type { LabVerdict } from '../verdict.ts';

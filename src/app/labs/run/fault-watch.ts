@@ -1,6 +1,6 @@
 import type { FaultView, HitView, LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { faultKinds } from '../../../faults/faults.ts';
-import type { CommandEnding } from '../../commands/shared/obstacle.ts';
+import type { CommandEnding } from '../../cli/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 
 /** A fault that a lab injected. */

@@ -5,7 +5,7 @@ import {
   hasErrorCode,
 } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { isMachineError } from '../../commands/shared/obstacle.ts';
+import { isMachineError } from '../../cli/obstacle.ts';
 import type { BlockMark, CommandLine } from '../lab.ts';
 import type { LabStep } from './lab-run.ts';
 

@@ -1,5 +1,5 @@
 import type { Invoked } from '../../cli/command.ts';
-import type { CommandEnding } from '../../commands/shared/obstacle.ts';
+import type { CommandEnding } from '../../cli/obstacle.ts';
 import type { LabStep } from './lab-run.ts';
 import { hideFolder } from './run-dir.ts';
 

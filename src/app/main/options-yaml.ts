@@ -1,7 +1,7 @@
 import { isMap, isScalar, isSeq } from 'yaml';
-import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { mistakeInYaml, readUserYaml } from '../../../cluster/user-files/yaml.ts';
-import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
+import type { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { mistakeInYaml, readUserYaml } from '../../cluster/user-files/yaml.ts';
+import { describeSize, inputLimits } from '../../lib/input-limits.ts';
 
 /** One value of an option in replab.yaml, as it would stand after its flag. */
 export interface FileEntry {

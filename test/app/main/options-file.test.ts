@@ -1,13 +1,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { applyOptionsFile } from '../../../../src/app/commands/clusters/options-file.ts';
-import { parseWords } from '../../../../src/app/cli/parse.ts';
-import { drillCommand } from '../../../../src/app/testing/commands/drill.ts';
-import { sweepCommand } from '../../../../src/app/testing/commands/sweep.ts';
-import { upCommand } from '../../../../src/app/commands/clusters/up.ts';
-import { root } from '../../../support/root.ts';
-import { enterTempDir } from '../../../support/until.ts';
+import { applyOptionsFile } from '../../../src/app/main/options-file.ts';
+import { parseWords } from '../../../src/app/cli/parse.ts';
+import { drillCommand } from '../../../src/app/testing/commands/drill.ts';
+import { sweepCommand } from '../../../src/app/testing/commands/sweep.ts';
+import { upCommand } from '../../../src/app/commands/clusters/up.ts';
+import { root } from '../../support/root.ts';
+import { enterTempDir } from '../../support/until.ts';
 
 async function wordsOf(text: string, flags: readonly string[] = [], path = 'replab.yaml') {
   mkdirSync(join(enterTempDir(), 'db'));

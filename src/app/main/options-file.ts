@@ -1,18 +1,18 @@
 /** Turns replab.yaml into words of a command line, so that the file and the flags have one parser. */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { describeError, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import { addFolder } from '../../../lib/shell-words.ts';
-import { findSpelled } from '../../../lib/spelling.ts';
-import { hidePasswords } from '../../../lib/url-password.ts';
-import type { Command } from '../../cli/command.ts';
-import { commands } from '../commands.ts';
-import { resolveOptionPath } from '../shared/mode-options.ts';
-import { listPresetSettings } from '../shared/presets.ts';
-import { commandKeys, isProgramCommand, programCommands } from '../shared/program-commands.ts';
-import { respellAs } from '../../cli/spellings.ts';
-import { parseWords, type ParsedCommand } from '../../cli/parse.ts';
+import { describeError, ReplabError, usageError } from '../../cluster/control/errors/errors.ts';
+import { closestWord, didYouMean } from '../../lib/closest-word.ts';
+import { addFolder } from '../../lib/shell-words.ts';
+import { findSpelled } from '../../lib/spelling.ts';
+import { hidePasswords } from '../../lib/url-password.ts';
+import type { Command } from '../cli/command.ts';
+import { commands } from '../commands/commands.ts';
+import { resolveOptionPath } from '../commands/shared/mode-options.ts';
+import { listPresetSettings } from '../commands/shared/presets.ts';
+import { commandKeys, isProgramCommand, programCommands } from '../commands/shared/program-commands.ts';
+import { respellAs } from '../cli/spellings.ts';
+import { parseWords, type ParsedCommand } from '../cli/parse.ts';
 import { mistakeInFile, readFileEntries, type FileEntry } from './options-yaml.ts';
 
 export interface UsedOptionsFile {

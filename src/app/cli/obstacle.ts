@@ -6,9 +6,9 @@
  *     ! put x 1 --at n22    exit 4, there is no n22      `mistake`
  *     ! put x 1 --at n2     exit 8, the disk is full     `machine`
  */
-import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
-import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import type { Facts } from '../../../cluster/control/message.ts';
+import type { ErrorCode } from '../../cluster/control/errors/error-table.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
+import type { Facts } from '../../cluster/control/message.ts';
 
 export type Obstacle = 'mistake' | 'machine';
 
