@@ -27,7 +27,7 @@ const dist = join(root, 'dist');
 const entryPoints: Readonly<Record<string, string>> = {
   cli: 'src/app/main/cli.ts',
   // `cli` loads it; a name of its own lets tests run command lines with it in their own process.
-  execute: 'src/app/cli/execute.ts',
+  execute: 'src/app/main/replab.ts',
   library: 'src/app/main/library/index.ts',
   sim: 'src/verify/sim/worker.ts',
   check: 'src/app/commands/shared/check-worker.ts',
@@ -39,7 +39,7 @@ const entryPoints: Readonly<Record<string, string>> = {
 
 /** Nearly every command needs these modules and their imports. */
 const core = [
-  'src/app/cli/execute.ts',
+  'src/app/main/replab.ts',
   'src/app/cli/parse.ts',
   'src/app/commands/shared/key-value.ts',
   'src/app/commands/shared/session-options.ts',
@@ -48,8 +48,8 @@ const core = [
 const deferred = [
   'src/app/cli/called-as.ts',
   'src/app/cli/meant.ts',
-  'src/app/watch/commands/show.ts',
   'src/app/cli/topics.ts',
+  'src/app/main/synonyms.ts',
   'src/cluster/control/errors/error-table.ts',
   'src/cluster/state/leftovers.ts',
   'src/cluster/state/saved-results.ts',

@@ -23,7 +23,7 @@ try {
     },
   );
   rmSync(types, { recursive: true, force: true });
-  copyReached('app/library/index.d.ts', new Set());
+  copyReached('app/main/library/index.d.ts', new Set());
 } finally {
   rmSync(scratch, { recursive: true });
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { commandNames } from '../src/app/commands/commands.ts';
+import { commandNames } from '../src/app/main/commands.ts';
 import { faultKinds } from '../src/faults/faults.ts';
 import { replicationModes } from '../src/replication/modes.ts';
 import { parts } from './bench/parts.ts';
@@ -9,31 +9,38 @@ import { freshReadmes } from './house/generated.ts';
 import { foldersIn, read, sourcesIn } from './house/sources.ts';
 import { root } from './support/root.ts';
 
-const source = sourcesIn('src', /\.ts$/);
-const tests = sourcesIn('test', /\.ts$/);
+const source = sourcesIn('src', /\.tsx?$/);
+const tests = sourcesIn('test', /\.tsx?$/);
 /** Loads every command, which takes seconds on a busy machine: not inside a test, where time is limited. */
 const fresh = await freshReadmes();
+
+/** Fails with one line that says what to do, and prints no value. */
+function expectThat(isSo: boolean, advice: string): void {
+  if (!isSo) expect.fail(advice);
+}
 
 describe('folders', () => {
   test('import only what the table allows', () => {
     expect(source.size).toBeGreaterThan(50);
-    expect(importBreaches(source)).toEqual([]);
+    expect(
+      importBreaches(source),
+      'Move the imported code down, or allow the import in test/house/folders.ts',
+    ).toEqual([]);
   });
 
-  test('only commands import from a group of commands, and a screen not even from shared/', () => {
-    const breaches = [];
-    for (const [path, imported] of listLocalImports(source)) {
-      const folder = /^src\/app\/commands\/([^/]+)\//.exec(imported)?.[1];
-      const isCommand = /^src\/app\/commands\/(?!shared\/)/.test(path);
-      const mayShare = folder === 'shared' && !path.startsWith('src/app/watch/');
-      if (folder !== undefined && !isCommand && !mayShare) breaches.push(`${path} -> ${imported}`);
-    }
-    expect(listLocalImports(source)).toContainEqual(['src/app/watch/keys.ts', 'src/app/text/view-names.ts']);
-    expect(breaches).toEqual([]);
+  test('commands/shared/ imports from no group of commands', () => {
+    const ofShared = listLocalImports(source).filter(([path]) => path.startsWith('src/app/commands/shared/'));
+    const upward = ofShared.filter(([, imported]) =>
+      /^src\/app\/commands\/(?!shared\/)[^/]+\//.test(imported),
+    );
+    expect(ofShared).not.toEqual([]);
+    expect(upward, 'Move the imported code to src/app/commands/shared/').toEqual([]);
   });
 
   test('the table goes downward only, and what is pure stays pure', () => {
-    expect(tableBreaches()).toEqual([]);
+    expect(tableBreaches(), 'In test/house/folders.ts, list each folder above those that it imports').toEqual(
+      [],
+    );
   });
 
   test('every folder has a row in the table and contains code, and every row has a folder', () => {
@@ -47,23 +54,24 @@ describe('folders', () => {
   test('src/README.md lists them in the same order, and marks the pure ones', () => {
     const rows = read('src/README.md').matchAll(/^\| \[`([\w/-]+)\/`\]\(\1\/README\.md\) \| (✓?)/gm);
     const listed = [...rows].map(([, name, mark]) => ({ name, pure: mark === '✓' }));
-    expect(listed).toEqual(
+    expect(listed, 'Give the table of folders in src/README.md the rows of test/house/folders.ts').toEqual(
       Object.entries(folders).map(([name, { pure }]) => ({ name, pure: pure === true })),
     );
   });
 
   test.for(Object.keys(folders))('%s says what it is in a README with one title', (folder) => {
     const titles = read(`src/${folder}/README.md`).match(/^# .+$/gm);
-    expect(titles).toHaveLength(1);
+    expectThat(titles?.length === 1, `Give src/${folder}/README.md exactly one title`);
   });
 });
 
 test('only one module reads /proc, which macOS lacks', () => {
   const hasPath = (text: string) =>
     /(?<![\w.])\/proc\b|'\/', 'proc/.test(text.replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, ''));
-  expect([...source].filter(([, text]) => hasPath(text)).map(([path]) => path)).toEqual([
-    'src/cluster/os/proc.ts',
-  ]);
+  expect(
+    [...source].filter(([, text]) => hasPath(text)).map(([path]) => path),
+    'Read /proc through src/cluster/os/proc.ts',
+  ).toEqual(['src/cluster/os/proc.ts']);
 });
 
 describe('the checks of folders catch', () => {
@@ -159,55 +167,70 @@ describe('the checks of folders catch', () => {
     expect(tableBreaches(table)).toEqual(['pure -> bottom: not pure', 'bottom -> top: not below it']);
   });
 
-  test('a folder without a row, a row without a folder, an empty folder', () => {
+  test('a folder without a row, and a row without code', () => {
     const files = new Map([['src/a/a.ts', '']]);
     expect(folderBreaches(files, ['a', 'b'], ['a', 'c'])).toEqual([
-      'src/b: not in the table',
-      'src/c: in the table only',
-      'src/b: empty',
+      'src/b: add a row to test/house/folders.ts',
+      'src/c has no code: remove its row from test/house/folders.ts',
     ]);
   });
 });
 
 describe('registries', () => {
   test.for(Object.keys(faultKinds))('fault %s: a file, a test that runs it, a line of docs', (kind) => {
-    expect(source.has(`src/faults/${kind}.ts`)).toBe(true);
+    expectThat(source.has(`src/faults/${kind}.ts`), `Declare the fault in src/faults/${kind}.ts`);
     const files = ['flow-examples', 'node-conformance.test', 'trap.test'];
     const runs = files.map((name) => tests.get(`test/faults/${name}.ts`));
-    expect(runs.join('\n')).toContain(`'${kind} `);
-    expect(read('src/faults/README.md')).toMatch(new RegExp(`^[|*-] *\`${kind}\\b`, 'm'));
+    expectThat(
+      runs.join('\n').includes(`'${kind} `),
+      `Add an example of \`${kind}\` to test/faults/flow-examples.ts`,
+    );
+    const row = new RegExp(`^[|*-] *\`${kind}\\b`, 'm');
+    expectThat(row.test(read('src/faults/README.md')), `Add a row for \`${kind}\` to src/faults/README.md`);
   });
 
   test.for(replicationModes.map(({ name }) => name))(
     'mode %s: a folder with its rules, tests, a run of seeds',
     (name) => {
-      expect(foldersIn('src/replication')).toContain(name);
-      expect(read(`src/replication/${name}/README.md`)).toMatch(/^## Rules$/m);
-      expect([...tests].filter(([, text]) => text.includes(`/src/replication/${name}/`))).not.toEqual([]);
+      const folder = `src/replication/${name}`;
+      expectThat(foldersIn('src/replication').includes(name), `Put the mode into ${folder}/`);
+      expectThat(
+        /^## Rules$/m.test(read(`${folder}/README.md`)),
+        `Add a section "Rules" to ${folder}/README.md`,
+      );
+      expectThat(
+        [...tests.values()].some((text) => text.includes(`/${folder}/`)),
+        `Add a test of ${folder}/`,
+      );
       const seeds = [...tests].filter(([path]) => path.endsWith('.seeds.test.ts'));
-      expect(seeds.filter(([, text]) => text.includes(`'${name}'`))).not.toEqual([]);
+      expectThat(
+        seeds.some(([, text]) => text.includes(`'${name}'`)),
+        `Add a *.seeds.test.ts that runs ${name}`,
+      );
     },
   );
 
   const endToEnd = [...tests].filter(([path]) => path.startsWith('test/e2e/')).map(([, text]) => text);
 
   test.for(commandNames)('command %s: a file, and an end-to-end test that runs it', (name) => {
-    const paths = foldersIn('src/app/commands').flatMap((group) => [
-      `src/app/commands/${group}/${name}.ts`,
-      `src/app/commands/${group}/${name}/${name}.ts`,
-    ]);
-    expect(paths.filter((path) => source.has(path))).toHaveLength(1);
+    const file = new RegExp(String.raw`^src/app/(?:commands/(?!shared/)\w+|\w+/commands)/${name}\.ts$`);
+    const files = [...source.keys()].filter((path) => file.test(path));
+    expect(files.length, `Declare \`${name}\` in one file ${name}.ts, in a folder of commands`).toBe(1);
     const run = new RegExp(String.raw`(?:\[|\b(?:ok|json|run)(?:<[^>]*>)?\()\s*'${name}'`);
-    expect(endToEnd.some((text) => run.test(text))).toBe(true);
+    expectThat(
+      endToEnd.some((text) => run.test(text)),
+      `Add a test to test/e2e/ that runs \`${name}\``,
+    );
   });
 
   test.for([...fresh])('%s has what `npm run docs` writes', ([path, text]) => {
-    expect(read(path)).toBe(text);
+    expectThat(read(path) === text, `Run \`npm run docs\` to update ${path}`);
   });
 
   test('bench: its README names every part', () => {
     const text = read('test/bench/README.md').replaceAll(/\s+/g, ' ');
-    expect(text).toContain(`parts: ${Object.keys(parts).join(', ')}.`);
+    const list = `parts: ${Object.keys(parts).join(', ')}.`;
+    expectThat(text.includes(list), `Write into test/bench/README.md: ${list}`);
   });
 
   test('have rows', () => {
@@ -220,7 +243,10 @@ describe('registries', () => {
 describe('files', () => {
   test('name the built-in engine only for stored records: other code asks for an ability', () => {
     const naming = [...source].filter(([, text]) => /\bbuiltInEngine\b/.test(text)).map(([path]) => path);
-    expect(naming.toSorted()).toEqual([
+    expect(
+      naming.toSorted(),
+      'Ask `cluster.kind` for an ability, and not for the name of its engine',
+    ).toEqual([
       // A snapshot records its engine, and the playground simulates only this one.
       'src/app/labs/playground/cluster.ts',
       'src/cluster/load/setup.ts',
@@ -236,7 +262,10 @@ describe('files', () => {
     const sleepers = [...tests].filter(
       ([path, text]) => !may(path) && path !== 'test/tidy.test.ts' && sleeps.test(text),
     );
-    expect(sleepers.map(([path]) => path)).toEqual([]);
+    expect(
+      sleepers.map(([path]) => path),
+      'Wait for a condition, with `until` of test/support/until.ts',
+    ).toEqual([]);
   });
 
   /** The files of the suite in which `pattern` occurs. The programs that tests start, and the benchmarks, have their own rules. */
@@ -250,16 +279,18 @@ describe('files', () => {
     const option = String.raw`\b(?:timeout|testTimeout|hookTimeout|deadlineMs): \d[\d_]{3,}`;
     const lastArgument = String.raw`^ *\}, \d[\d_]{4,}\);`;
     // These two wait less than a timer that would make their condition true in spite of a bug.
-    expect(findTestsWith(new RegExp(`${option}|${lastArgument}`, 'm'))).toEqual([
-      'test/cluster/proxy/streams.ts',
-      'test/cluster/supervisor/interrupted.test.ts',
-    ]);
+    expect(
+      findTestsWith(new RegExp(`${option}|${lastArgument}`, 'm')),
+      'Take the time limit from test/support/limits.ts',
+    ).toEqual(['test/cluster/proxy/streams.ts', 'test/cluster/supervisor/interrupted.test.ts']);
   });
 
   test('of tests take a free port from `reservePorts`: any process may get one that a test has closed', () => {
     const closesAtOnce = /\.address\(\) as AddressInfo\)?(?:\.port)?;\s+(?:await [^;]*)?\b\w+\.close\(/;
     // This one tests which ports the kernel hands out.
-    expect(findTestsWith(closesAtOnce)).toEqual(['test/cluster/proxy/ports.test.ts']);
+    expect(findTestsWith(closesAtOnce), 'Get the port from `reservePorts`').toEqual([
+      'test/cluster/proxy/ports.test.ts',
+    ]);
   });
 
   test('name no machine, and no registry', () => {
@@ -271,6 +302,6 @@ describe('files', () => {
       String.raw`(?<![\w.~-])/(?:home|Users|root|work)/\w|"resolved":|\bregistry\.\w+\.\w+`,
     );
     const named = tracked.filter((path) => path !== 'test/tidy.test.ts' && local.test(read(path)));
-    expect(named).toEqual([]);
+    expect(named, 'Remove the path of a machine, or the host of a registry, from these files').toEqual([]);
   });
 });

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { build, type BuildOptions, type Metafile } from 'esbuild';
-import { commands } from '../../src/app/commands/commands.ts';
+import { commands } from '../../src/app/main/commands.ts';
 import type { ChunkPlace } from './loader.ts';
 import { refuseSideEffects } from './side-effects.ts';
 import { joinMaps } from './source-map.ts';

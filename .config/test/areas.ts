@@ -13,8 +13,7 @@ interface Area {
 const areas: Readonly<Record<string, Area>> = {
   course: {
     files: [
-      'app/{lab,play}/**/*',
-      'app/watch/{lab,task}',
+      'app/labs/**/*',
       'e2e/own-labs/*',
       'e2e/engines/labs',
       'e2e/{lab*,course,exercises,paced-labs,playground*,site,smoke,task-screen}',
@@ -23,7 +22,7 @@ const areas: Readonly<Record<string, Area>> = {
   },
   programs: {
     files: [
-      '{app/testing/commands,app/main/library,app/testing,app/commands/shared/project,statements,app/testing/sweep/datasets,app/testing/sweep/traces,wire}/**/*',
+      '{app/testing,app/main/library,app/commands/shared/program,app/commands/shared/project,statements,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
       'e2e/{as-app,baseline,closed-ports,datasets,drill,drill-failovers,drill-lose-reply,drill-upstream,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',

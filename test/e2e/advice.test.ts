@@ -11,8 +11,9 @@ import { newUser, type User, type SaidWithCode } from './advice/user.ts';
 import type { Recipe } from './advice/recipe.ts';
 import { waysOut } from './advice/ways-out.ts';
 import { takeDown } from './replab.ts';
-import { listModesFor } from '../../src/app/cli/mode-help.ts';
+import { listModesWith } from '../../src/app/cli/mode-help.ts';
 import { modeNames } from '../../src/replication/modes.ts';
+import { commands } from '../../src/app/main/commands.ts';
 
 /**
  * Every error says how to get out of it. Here each situation is created for real, the fix is taken from what is
@@ -89,9 +90,12 @@ test.for(modeNames)('%s refuses exactly the commands that help marks with other 
   await user.ok(`up -q --mode ${mode} --regions eu:n1,n2`);
   const refused: string[] = [];
   for (const line of modeLines) if ((await user.say(line)).code === 'unsupported') refused.push(line);
-  expect(refused).toEqual(
-    modeLines.filter((line) => listModesFor(line.split(' ')[0]!)?.includes(mode) === false),
-  );
+  const lacking: string[] = [];
+  for (const line of modeLines) {
+    const { needs } = await commands[line.split(' ')[0]!]!.load();
+    if (listModesWith(needs)?.includes(mode) === false) lacking.push(line);
+  }
+  expect(refused).toEqual(lacking);
 });
 
 interface Listed {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { ClusterConnection } from '../../src/cluster/client/cluster-connection.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
-import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../src/app/main/commands.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
@@ -27,7 +27,7 @@ const alone = [
   'errors',
   'doctor',
   'version',
-] as const satisfies readonly CommandName[];
+] as const satisfies readonly string[];
 
 /** The command that comes before an example, if a healthy cluster with x=1 is not enough. */
 const before: Readonly<Record<string, readonly string[]>> = {
@@ -54,11 +54,11 @@ function flagsFor(run: string): string {
 const endless: readonly string[] = ['replab watch', 'replab watch --json'];
 
 interface Example {
-  readonly name: CommandName;
+  readonly name: string;
   readonly run: string;
 }
 
-async function examplesOf(names: readonly CommandName[]): Promise<readonly Example[]> {
+async function examplesOf(names: readonly string[]): Promise<readonly Example[]> {
   const lists = names.map(async (name) =>
     (await commands[name].load()).examples.map(({ run }) => ({ name, run })),
   );
@@ -153,7 +153,7 @@ async function expectDone({ name, run }: Example, { env, say }: Shell): Promise<
 }
 
 // The examples of `attach` and `drill` need servers. They run in engines/attach.test.ts and drill.test.ts.
-const apart: readonly CommandName[] = [...alone, 'attach', 'drill'];
+const apart: readonly string[] = [...alone, 'attach', 'drill'];
 const byFlags = Map.groupBy(
   await examplesOf(commandNames.filter((name) => !apart.includes(name))),
   ({ run }) => flagsFor(run),

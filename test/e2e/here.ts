@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { vi } from 'vitest';
-import type * as Execute from '../../src/app/cli/execute.ts';
+import type * as Replab from '../../src/app/main/replab.ts';
 import type { ResultDocument } from '../../src/app/cli/document.ts';
 import type { Interrupts } from '../../src/app/cli/run.ts';
 import type { ErrorCode } from '../../src/cluster/control/errors/error-table.ts';
@@ -10,7 +10,7 @@ import { root } from '../support/root.ts';
 
 /** `bin/replab.js` runs command lines with the same files. */
 const load = (file: string): Promise<unknown> => import(pathToFileURL(join(root, 'dist', file)).href);
-const { execute } = (await load('execute.js')) as typeof Execute;
+const { runReplab } = (await load('execute.js')) as typeof Replab;
 const { ReplabError } = (await load('library.js')) as Pick<typeof Errors, 'ReplabError'>;
 
 export interface Said {
@@ -58,14 +58,14 @@ async function carryOut(args: readonly string[], { input = '', ended }: SayOptio
   const interrupts: Interrupts = { onFirst: () => {} };
   const interrupt = (): void => interrupts.onFirst(new ReplabError(ended!.reason as ErrorCode));
   ended?.addEventListener('abort', interrupt, { once: true });
-  const exit = await execute(args, {
+  const exit = await runReplab(args, {
     out: (text) => void (said.stdout += text),
     err: (text) => void (said.stderr += text),
     colour: false,
     interrupts,
     stdin: () => Promise.resolve(Buffer.from(input)),
     progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
-    show: null,
+    onScreenOpen: null,
     shell: null,
     inherited: {},
     onDocument: (told) => (document = told),

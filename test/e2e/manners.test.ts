@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { loadStyle } from '../../src/app/cli/output.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
 import type { Context } from '../../src/app/cli/command.ts';
-import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../src/app/main/commands.ts';
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { longLimitMs } from '../support/limits.ts';
@@ -72,10 +72,10 @@ const asking = {
   checkpoint: '',
   sink: 'json:copy',
   url: '',
-} as const satisfies Partial<Record<CommandName, string>>;
+} as const satisfies Partial<Record<string, string>>;
 
 /** Those that look at files, or at nothing, or have a test of their own (`up`, `run`, `attach`, `down`). */
-const others: readonly CommandName[] = [
+const others: readonly string[] = [
   'init',
   'lab',
   'smoke',
@@ -213,7 +213,7 @@ test('in colour, every command says what it says without', async () => {
   if (examples.length > 0) lines.push(['down'], ['up'], ['put', 'x', '1'], ...examples);
   const seen = new Set<string>();
   for (const line of lines) {
-    const [name, ...words] = line as [CommandName, ...string[]];
+    const [name, ...words] = line as [string, ...string[]];
     const command = await commands[name].load();
     const result = await command.run(contextIn(root), parseWords(command, words).input);
     const texts = [];

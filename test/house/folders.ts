@@ -23,147 +23,97 @@ const contracts = [
   ...model,
 ];
 const records = ['verify/challenges', 'verify/checkers', 'verify/workloads', 'verify/history'];
+const onClusters = ['cluster/client', ...kinds, ...clusterBase, ...model];
+const belowCommands = ['app/report', 'app/report/page', 'app/cli', 'app/text'];
 
 /**
  * The folders of src/, top to bottom, and what each may import. Read this table as the architecture: imports go
- * downward only, so every folder is listed above all folders it may import.
+ * downward only, so every folder is listed above all folders it may import. A subfolder has a row only if its rules are
+ * stricter than those of its parent.
  */
 export const folders: Readonly<Record<string, Folder>> = {
-  'app/main/library': {
-    from: [
-      'app/cli',
-      'app/commands',
-      'cluster/init',
-      'cluster/client',
-      ...kinds,
-      ...clusterBase,
-      'model',
-      'replication',
-      'lib',
-    ],
-  },
-  'app/cli': {
-    from: ['app/watch', 'app/labs', 'app/commands', 'app/text', 'engines', ...clusterBase, 'lib'],
-    packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer', 'yaml'],
-  },
-  'app/watch': {
+  'app/main': {
     from: [
       'app/labs',
-      'app/watch/observe',
+      'app/testing',
+      'app/watch',
       'app/commands',
-      'app/text',
-      'app/report',
-      'app/report/page',
-      'cluster/recording',
-      'cluster/client',
-      ...kinds,
-      ...clusterBase,
-      'verify/checkers',
-      'verify/history',
-      ...model,
+      ...belowCommands,
+      'cluster/init',
+      ...onClusters,
     ],
-    packages: ['chalk', 'ink', 'marked', 'react'],
+    packages: ['yaml'],
   },
+  'app/main/processes': {
+    from: ['modes', 'engines', 'cluster/supervisor', 'cluster/load', 'cluster/proxy', ...clusterBase, 'lib'],
+  },
+  // The two products import nothing from each other.
   'app/labs': {
     from: [
-      'app/watch/observe',
+      'app/watch',
       'app/commands',
-      'app/text',
-      'app/report',
-      'app/report/page',
-      'cluster/recording',
-      'cluster/client',
-      ...kinds,
-      ...clusterBase,
-      ...model,
-    ],
-    packages: ['marked', 'valibot', 'yaml'],
-  },
-  'app/watch/observe': {
-    from: [
-      'app/report',
-      'modes',
-      'cluster/recording',
-      'cluster/client',
-      ...clusterBase,
-      'verify/checkers',
-      'verify/history',
-      ...model,
-    ],
-  },
-  'app/commands': {
-    from: [
-      'app/text',
-      'app/labs/challenges',
-      'app/testing',
-      'app/commands/shared/project',
-      'cluster/init',
-      'app/report',
-      'app/report/page',
-      'cluster/recording',
-      'cluster/supervisor',
-      'cluster/load',
-      'cluster/client',
-      ...kinds,
-      ...clusterBase,
-      'verify/sim',
-      ...records,
-      ...model,
-    ],
-    packages: ['valibot', 'yaml'],
-  },
-  'app/text': { from: ['cluster/client', 'cluster/servers', 'cluster/control', ...model] },
-  'app/labs/challenges': {
-    from: [
-      'app/report',
+      ...belowCommands,
       'cluster/recording',
       'cluster/load',
-      'cluster/client',
-      ...clusterBase,
+      ...onClusters,
       ...records,
-      ...model,
     ],
-    packages: ['valibot'],
-  },
-  'app/testing': {
-    from: [
-      'app/report/page',
-      'cluster/recording',
-      'cluster/supervisor',
-      'cluster/client',
-      // `drill --upstream` has no cluster, so it runs a proxy in the process of the command.
-      'cluster/proxy',
-      ...kinds,
-      ...clusterBase,
-      'app/testing/sweep/traces',
-      'app/testing/sweep/datasets',
-      ...model,
-    ],
-    packages: ['yaml'],
-  },
-  'app/commands/shared/project': {
-    from: ['cluster/init', ...kinds, ...clusterBase, 'lib'],
-    packages: ['yaml'],
-  },
-  'app/report': {
-    from: [
-      'app/report/page',
-      'cluster/recording',
-      'cluster/load',
-      'cluster/client',
-      ...kinds,
-      ...clusterBase,
-      ...records,
-      ...model,
-    ],
+    packages: ['ink', 'marked', 'react', 'valibot', 'yaml'],
   },
   'app/labs/playground': {
     from: ['app/report/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],
     packages: ['jsonata'],
   },
+  'app/testing': {
+    from: [
+      'app/testing/sweep/traces',
+      'app/testing/sweep/datasets',
+      'app/commands',
+      ...belowCommands,
+      'cluster/recording',
+      'cluster/supervisor',
+      'cluster/init',
+      // `drill --upstream` has no cluster, so it runs a proxy in the process of the command.
+      'cluster/proxy',
+      ...onClusters,
+    ],
+    packages: ['yaml'],
+  },
+  'app/testing/sweep/traces': { from: ['app/testing/sweep/datasets', 'statements', 'model'], pure: true },
+  'app/testing/sweep/datasets': { from: ['statements', 'model', 'replication', 'lib'], pure: true },
+  'app/watch': {
+    from: [
+      'app/commands',
+      ...belowCommands,
+      'cluster/recording',
+      ...onClusters,
+      'verify/checkers',
+      'verify/history',
+    ],
+    packages: ['ink', 'react'],
+  },
+  'app/commands': {
+    from: [
+      ...belowCommands,
+      'cluster/recording',
+      'cluster/supervisor',
+      'cluster/load',
+      'cluster/init',
+      ...onClusters,
+      'verify/sim',
+      ...records,
+    ],
+    packages: ['valibot', 'yaml'],
+  },
+  'app/report': { from: ['app/report/page', 'cluster/recording', 'cluster/load', ...onClusters, ...records] },
   'app/report/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
-  'app/main/processes': {
-    from: ['modes', 'engines', 'cluster/supervisor', 'cluster/load', 'cluster/proxy', ...clusterBase, 'lib'],
+  'app/cli': {
+    from: ['app/text', 'engines', 'cluster/client', ...clusterBase, 'verify/workloads', ...model],
+    packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer'],
+  },
+  'app/text': {
+    from: ['cluster/client', 'cluster/servers', 'cluster/control', ...model],
+    packages: ['chalk', 'marked'],
   },
   modes: { from: ['engines', 'cluster/load', ...contracts, 'verify/workloads'], packages: ['valibot'] },
   engines: {
@@ -207,8 +157,6 @@ export const folders: Readonly<Record<string, Folder>> = {
   'verify/sim': { from: model },
   'verify/challenges': { from: ['verify/checkers', 'verify/workloads', 'verify/history', 'lib'], pure: true },
   'verify/checkers': { from: ['verify/history', 'replication', 'lib'], pure: true },
-  'app/testing/sweep/traces': { from: ['app/testing/sweep/datasets', 'statements', 'model'], pure: true },
-  'app/testing/sweep/datasets': { from: ['statements', 'model', 'replication', 'lib'], pure: true },
   'verify/workloads': { from: ['verify/history', 'lib'], pure: true },
   'verify/history': { from: ['lib'], pure: true },
   snapshot: { from: ['faults', 'model', 'replication', 'lib'], pure: true },
@@ -256,7 +204,7 @@ export function tableBreaches(table: Readonly<Record<string, Folder>> = folders)
   );
 }
 
-/** Folders of src/ without a row, rows without a folder, folders without code. */
+/** Folders of src/ without a row, and rows without code. */
 export function folderBreaches(
   sources: Sources,
   present: readonly string[],
@@ -264,9 +212,12 @@ export function folderBreaches(
 ): string[] {
   const withCode = new Set([...sources.keys()].map((path) => folderOf(path, names)));
   return [
-    ...present.filter((folder) => !names.includes(folder)).map((folder) => `src/${folder}: not in the table`),
-    ...names.filter((name) => !present.includes(name)).map((name) => `src/${name}: in the table only`),
-    ...present.filter((folder) => !withCode.has(folder)).map((folder) => `src/${folder}: empty`),
+    ...present
+      .filter((folder) => !names.includes(folder))
+      .map((folder) => `src/${folder}: add a row to test/house/folders.ts`),
+    ...names
+      .filter((name) => !withCode.has(name))
+      .map((name) => `src/${name} has no code: remove its row from test/house/folders.ts`),
   ];
 }
 
@@ -284,8 +235,9 @@ function breachOf(path: string, target: string, table: Readonly<Record<string, F
   return to === folder || row.from.includes(to) ? null : `${folder} may not import ${to}`;
 }
 
+/** The innermost folder with a row. It stands below its parent in the table. */
 function folderOf(path: string, names: readonly string[]): string | null {
-  return names.find((name) => path.startsWith(`src/${name}/`)) ?? null;
+  return names.findLast((name) => path.startsWith(`src/${name}/`)) ?? null;
 }
 
 /** The imports of a module: values and types, static and dynamic, and exports from other modules. */

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { labAid } from '../../src/app/labs/lab-aid.ts';
 import { labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { splitWords } from '../../src/lib/shell-words.ts';
 import { root } from '../support/root.ts';
@@ -8,6 +7,8 @@ import { brokenLinks, listFencedBlocks, listLinkedFiles } from './markdown.ts';
 import { findSample, listSamples } from './samples.ts';
 import { read, sourcesIn } from './sources.ts';
 import { missingLines } from './transcripts.ts';
+import { replab } from '../../src/app/main/replab.ts';
+import { explainInvalidLine } from '../../src/app/cli/check-line.ts';
 
 const files = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
   .split('\0')
@@ -78,7 +79,7 @@ describe('the blocks of the manual', () => {
   });
 
   test('have only command lines that replab accepts', async () => {
-    const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+    const lineFault = (words: readonly string[]) => explainInvalidLine(replab, words);
     const commands = blocks
       .filter(({ language }) => language === 'bash' || language === 'console')
       .flatMap(({ text }) => text.replaceAll('\\\n', '').match(/(?<=^(?:\$ )?replab ).+/gm) ?? []);

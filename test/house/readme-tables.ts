@@ -1,9 +1,10 @@
-import { commandNames, commands, groups } from '../../src/app/commands/commands.ts';
+import { helpContents } from '../../src/app/main/help-contents.ts';
+import { commandNames, commands } from '../../src/app/main/commands.ts';
 import { readTopics } from '../../src/app/cli/topics.ts';
 
 /** The table of docs/commands.md, with a row for each group of `replab help --all`. */
 export function commandTable(): string {
-  const rows = Object.entries(groups).map(([group, title]) => {
+  const rows = Object.entries(helpContents.groups).map(([group, title]) => {
     const names = commandNames.filter((name) => commands[name].group === group);
     return `| ${title} | ${names.map((name) => `\`${name}\``).join(', ')} |`;
   });

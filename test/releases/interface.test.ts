@@ -52,7 +52,7 @@ test('the released lab files are valid', () => {
 describe('the declarations of the library', () => {
   // The test of the package writes dist/types at the same time.
   const dir = tempDir();
-  const entry = join(dir, 'types/app/library/index.d.ts');
+  const entry = join(dir, 'types/app/main/library/index.d.ts');
   beforeAll(async () => {
     await execa(process.execPath, [join(root, '.config/declarations.ts'), join(dir, 'types')]);
   });

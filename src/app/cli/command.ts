@@ -3,19 +3,24 @@ import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { InputSource } from '../../cluster/user-files/input.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Completes } from './completes.ts';
-import type { WatchedRun, WatchedCluster } from '../watch/watched.ts';
+import type { Ability } from './abilities.ts';
+import type { Application } from './application.ts';
+import type { Output } from './output.ts';
+import type { Spelling } from './spellings.ts';
 import type { Style } from '../../lib/style.ts';
 import type { Advice } from '../../lib/advice.ts';
 
 /**
  * A command as data: its arguments and options, its work, and the text of its result. It prints nothing, so that the
- * command line, a lab and a screen can all call it. Each command has one file, and one row in `commands.ts`. Help, the
- * argument parser and the table in docs/commands.md are made from these.
+ * command line, a lab and a screen can all call it. Each command has one file, and one row in the `commands.ts` of its
+ * folder. Help, the argument parser and the table in docs/commands.md are made from these.
  */
 export interface Command {
   readonly name: string;
   /** One line that says what the command does. */
   readonly summary: string;
+  /** Only the modes with this ability have the command. `test/e2e/advice.test.ts` compares that with the refusals. */
+  readonly needs?: Ability;
   /** More paragraphs for `replab help COMMAND`. */
   readonly notes?: readonly string[];
   /** The arguments, in their order. Only the last one may take several words. */
@@ -81,6 +86,8 @@ export interface Arg<T> {
   readonly verbatim?: true;
   /** The words that completion offers; none if absent. */
   readonly completes?: Completes;
+  /** Replaces the rule that `spellings.ts` has for the placeholder. */
+  readonly spelling?: Spelling;
   /** `words`: every word that was given for the argument; empty if there is none. */
   parse(words: readonly string[]): T;
 }
@@ -95,6 +102,8 @@ export interface Option<T> {
   readonly fallback: string | null;
   /** The words that completion offers for the value. */
   readonly completes?: Completes;
+  /** As in `Arg`. */
+  readonly spelling?: Spelling;
   /** The option may occur several times. `parse` then returns a list for each, and the parser joins the lists. */
   readonly repeats?: true;
   /** Without `repeats`, the last value wins. If the values differ, the user gets a warning with this advice. */
@@ -159,6 +168,19 @@ export interface Context extends InputSource {
   show(text: DocumentResult['text']): void;
   /** Runs another command line in this process, for this command's cluster unless it names another. */
   invoke(words: readonly string[], how?: InvokeOptions): Promise<Invoked>;
+  readonly terminal: Terminal;
+}
+
+/** For a command that does more than return one result: it opens a screen, or talks with the user. */
+export interface Terminal {
+  readonly app: Application;
+  readonly output: Output;
+  /** False with `--json`, in the library, and inside another command. */
+  readonly allowsScreen: boolean;
+  /** Registers the function that closes an open screen, so that a crash can still print its message. */
+  onScreenOpen(close: () => void): void;
+  /** Prints a result at once, and returns its exit code. */
+  print(result: CommandResult): Promise<number>;
 }
 
 /** The context for work that has to be done even after an interruption. */
@@ -265,61 +287,13 @@ export interface ShellResult {
   readonly prompt: string;
 }
 
-/** A request for `lab/`. That folder is in a higher layer than this one, so the command line passes the request on. */
-export interface LabRequest {
-  readonly kind: 'lab';
-  readonly context: Context;
-  readonly asked: LabAsked;
+/** The command has shown all that it has to show, through `Context.terminal`. */
+export interface ShownResult {
+  readonly kind: 'shown';
+  readonly exit: number;
 }
 
-export interface LabAsked {
-  readonly action: LabAction;
-  readonly names: readonly string[];
-  /** Null: the labs that come with replab. */
-  readonly dir: string | null;
-  /** Values of `--engine`, such as `redis` or `postgres@18`. Empty: each lab runs as it is written. */
-  readonly engines: readonly string[];
-  readonly all: boolean;
-  readonly coverage: boolean;
-  /** The reader follows the short tour, and not the whole course. */
-  readonly tour: boolean;
-  readonly repeat: number;
-  readonly jobs: number;
-  /** The pause between two commands. */
-  readonly paceMs: number;
-  readonly keep: boolean;
-  /** Without `keep`, the events and logs of a run are kept if it does not pass. */
-  readonly keepsFailures: boolean;
-  readonly withoutFix: boolean;
-  /** Each command runs in its own process, as in a shell. */
-  readonly asProcesses: boolean;
-  /** The output has lines, even on a terminal. */
-  readonly ci: boolean;
-  readonly tap: boolean;
-  readonly junit: string | null;
-  /** The files for the page or the slides of the run. */
-  readonly report: readonly string[];
-  /** The number of the scene, if `report` is a slide. */
-  readonly scene: number | null;
-  readonly handout: boolean;
-  readonly student: string | null;
-  /** The file with the lines that the student would type. */
-  readonly from: string | null;
-  /** The file that the student hands in. */
-  readonly out: string | null;
-  readonly csv: boolean;
-}
-
-export const labActions = ['status', 'next', 'list', 'show', 'run', 'step', 'solve', 'grade', 'new'] as const;
-export type LabAction = (typeof labActions)[number];
-
-export type CommandResult =
-  | DocumentResult
-  | StreamResult
-  | WatchedCluster
-  | WatchedRun
-  | ShellResult
-  | LabRequest;
+export type CommandResult = DocumentResult | StreamResult | ShellResult | ShownResult;
 
 /** Ties the types of `run`'s input to the declared arguments and options. */
 export function defineCommand<const A extends Args, const O extends Options>(

@@ -4,13 +4,11 @@ import type {
   Context,
   Invoked,
   InvokeOptions,
-  LabRequest,
   CommandResult,
   PrintedError,
 } from './command.ts';
 import { existsSync } from 'node:fs';
 import { hideInJson, hidePasswords } from '../../lib/url-password.ts';
-import { commands, type CommandName } from '../commands/commands.ts';
 import { plain } from '../../lib/style.ts';
 import type { Topic } from './topics.ts';
 import { ReplabError, toReplabError, usageError } from '../../cluster/control/errors/errors.ts';
@@ -23,7 +21,7 @@ import { matchExtension } from '../../cluster/user-files/read.ts';
 import { createChoiceRng, type ChoiceRng } from '../../lib/choice-rng.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
-import type { HelpLayout } from './help.ts';
+import type { HelpLayout, UsedOptionsFile } from './application.ts';
 import type { Globals, Host } from './host.ts';
 import { loadStyle, printDocument, printError, printNote, printStream, type Output } from './output.ts';
 import type { ProgressLine } from './progress.ts';
@@ -31,10 +29,9 @@ import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';
 import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
-import type { UsedOptionsFile } from '../main/options-file.ts';
 import type { ParsedCommand } from './parse.ts';
 import { logCommandLine, logEndedLine, type RunningLine } from './log-line.ts';
-import { respellOption } from '../commands/line-names.ts';
+import { respellOption } from './line-names.ts';
 import { notePasted } from './pasted-words.ts';
 import { guardHost, trustStyle } from './guard.ts';
 
@@ -55,7 +52,7 @@ export function execute(argv: readonly string[], host: Host): Promise<number> {
 async function executeUnguarded(argv: readonly string[], host: Host): Promise<number> {
   const line = new Line(host, argv);
   try {
-    const asked = route(argv);
+    const asked = route(host.app, argv);
     if (asked.kind === 'welcome') return await line.welcome();
     if (asked.kind === 'help') return await line.help(asked.command, asked.isFull);
     if (asked.kind === 'search') return await line.search(asked.query);
@@ -107,20 +104,20 @@ class Line {
   }
 
   async welcome(): Promise<number> {
-    const { readWelcome } = await import('../main/welcome.ts');
-    this.host.out(`${readWelcome(() => this.host.root ?? stateRoot(), await this.helpLayout())}\n`);
+    const { app, root, out } = this.host;
+    out(`${await app.welcome(() => root ?? stateRoot(), await this.helpLayout())}\n`);
     return exitCodes.ok;
   }
 
-  async help(name: CommandName | null, isFull: boolean): Promise<number> {
+  async help(name: string | null, isFull: boolean): Promise<number> {
     const { formatHelp } = await import('./help.ts');
-    this.host.out(`${await formatHelp(name, isFull, await this.helpLayout())}\n`);
+    this.host.out(`${await formatHelp(this.host.app, name, isFull, await this.helpLayout())}\n`);
     return exitCodes.ok;
   }
 
   async search(query: string): Promise<number> {
     const { searchHelp } = await import('./help-search.ts');
-    this.host.out(`${await searchHelp(query, await this.helpLayout())}\n`);
+    this.host.out(`${await searchHelp(this.host.app, query, await this.helpLayout())}\n`);
     return exitCodes.ok;
   }
 
@@ -148,8 +145,11 @@ class Line {
     return (this.host.promptCluster === undefined ? this.host.calledAs?.() : null) ?? 'replab';
   }
 
-  async run(name: CommandName, typed: readonly string[]): Promise<number> {
-    const [command, { parseWords }] = await Promise.all([commands[name].load(), import('./parse.ts')]);
+  async run(name: string, typed: readonly string[]): Promise<number> {
+    const [command, { parseWords }] = await Promise.all([
+      this.host.app.commands[name]!.load(),
+      import('./parse.ts'),
+    ]);
     this.command = command;
     const parsed = parseWords(command, typed);
     this.given = parsed.given;
@@ -193,9 +193,7 @@ class Line {
       this.host.findsOptionsFile === true && this.host.isOfLab !== true ? ['replab.yaml', 'replab.yml'] : [];
     const path =
       parsed.given['file']?.[0] ?? usual.map(matchExtension).find((name) => existsSync(name)) ?? 'none';
-    return path === 'none'
-      ? null
-      : (await import('../main/options-file.ts')).applyOptionsFile(command, parsed, path);
+    return path === 'none' ? null : await this.host.app.applyOptionsFile(command, parsed, path);
   }
 
   private async runInput(
@@ -207,7 +205,11 @@ class Line {
     file: UsedOptionsFile | null,
   ): Promise<number> {
     let code: number = exitCodes.ok;
-    const { globals } = this;
+    const { globals, host, output } = this;
+    const print = (result: CommandResult): Promise<number> => {
+      progress.end();
+      return this.print(result);
+    };
     await runCommand({
       command,
       input,
@@ -239,7 +241,6 @@ class Line {
         announce: this.output.json ? () => {} : progress.announce,
         warn: this.host.warn ?? ((sentence) => progress.announce(`warning: ${sentence}`, true)),
         show: (text) => {
-          const { output } = this;
           progress.say('');
           if (!output.json) output.out(`${text(output.style, output.columns?.() || undefined)}\n`);
         },
@@ -250,17 +251,21 @@ class Line {
           return bytes;
         },
         invoke: (line, how) => this.invoke(line, signal, how),
+        terminal: {
+          app: host.app,
+          output,
+          allowsScreen: host.onScreenOpen !== null && !output.json,
+          onScreenOpen: host.onScreenOpen ?? (() => {}),
+          print,
+        },
       }),
-      finish: async (result, signal) => {
-        progress.end();
-        code = await this.print(result, signal);
-      },
+      finish: async (result) => void (code = await print(result)),
     });
     return code;
   }
 
-  private async print(result: CommandResult, signal: AbortSignal): Promise<number> {
-    if (result.kind === 'lab') return await this.lab(result, signal);
+  private async print(result: CommandResult): Promise<number> {
+    if (result.kind === 'shown') return result.exit;
     if (result.kind === 'shell') {
       const { shell } = this.host;
       if (shell === null)
@@ -269,11 +274,6 @@ class Line {
           'A shell cannot run here: this is already a shell, or there is no terminal.',
         );
       return await shell(result, this.inheritedGlobals(), this.output);
-    }
-    if (result.kind === 'screen' || result.kind === 'replay') {
-      const { show } = this.host;
-      const isShown = show !== null && !this.output.json && (await show(result, this.output, signal));
-      return isShown ? exitCodes.ok : await this.print(result.stream(), signal);
     }
     if (result.kind === 'stream') {
       const isKept = this.globals.save !== undefined || this.host.onDocument !== undefined;
@@ -289,18 +289,6 @@ class Line {
     printDocument(page === undefined ? result : { ...result, text: () => page }, this.output);
     printNote(notePasted(this.words, false), this.output);
     return result.programExit ?? result.exit ?? exitCodes.ok;
-  }
-
-  private async lab(result: LabRequest, signal: AbortSignal): Promise<number> {
-    const { followCourse } = await import('../labs/course/follow-course.ts');
-    const { output, host } = this;
-    return await followCourse(result, {
-      output,
-      signal,
-      showLab: host.showLab,
-      showTasks: host.findTaskScreen?.(signal) ?? null,
-      print: (one) => this.print(one, signal),
-    });
   }
 
   /** Logs the line and saves the result before it is printed, so that a script which reads the output finds the files. */
@@ -382,7 +370,7 @@ class Line {
       ...(elsewhere === undefined ? {} : { ...elsewhere, ...hiddenOutput, isOfLab: true }),
       ...(unattended ? { unattended, stdin: refuseStdin, colour: false } : {}),
       ...(warn && { warn }),
-      show: null,
+      onScreenOpen: null,
       shell: null,
       interrupts,
       out: (text) => void (caught.out += text),

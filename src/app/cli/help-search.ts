@@ -5,17 +5,14 @@
  * It ranks whole documents, and shows the sentence of each that has most of the words. The index is built for each search,
  * so it can never be out of date.
  */
-import { readFileSync } from 'node:fs';
 import MiniSearch from 'minisearch';
 import { stemmer } from 'stemmer';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { shortenToCells } from '../../lib/cells.ts';
 import { didYouMean } from '../../lib/closest-word.ts';
-import { commandNames, commands, isCommandName } from '../commands/commands.ts';
-import { findLabFile, labNames, ownLabs } from '../commands/shared/lab-names.ts';
+import type { Application, HelpLayout } from './application.ts';
 import { typedAs } from './called-as.ts';
-import type { HelpLayout } from './help.ts';
-import { findSynonym, meantCommand } from './meant.ts';
+import { meantCommand } from './meant.ts';
 import { readAllTopics } from './topics.ts';
 
 interface HelpDocument {
@@ -34,8 +31,8 @@ const minPrefixLength = 3;
 const stopWords = new Set(
   'a an and are can do does for how i in is it my of on the to what why with'.split(' '),
 );
-/** Most searches want a command or a page. A lab is an exercise on the subject, so it scores less. */
-const labWeight = 0.7;
+/** Most searches want a command or a page. A lesson is an exercise on the subject, so it scores less. */
+const lessonWeight = 0.7;
 /**
  * Terms of the summaries, with the words that a reader may use instead. Only summaries are indexed under these, because
  * nearly every page mentions a follower somewhere.
@@ -49,12 +46,16 @@ const synonyms: Readonly<Record<string, string>> = {
 };
 
 /** Throws `usage` if nothing matches. */
-export async function searchHelp(query: string, { style, width, called }: HelpLayout): Promise<string> {
+export async function searchHelp(
+  app: Application,
+  query: string,
+  { style, width, called }: HelpLayout,
+): Promise<string> {
   const pageNames = readAllTopics().map(({ name }) => name);
-  const meant = meantCommand(query, pageNames);
+  const meant = meantCommand(app, query, pageNames);
   // `dow` is a typo of `down`, and not the beginning of `download`.
   const matchesPrefixes = meant === null;
-  const found = rankDocuments(await listDocuments(), query, matchesPrefixes).slice(0, maxResults);
+  const found = rankDocuments(app, await listDocuments(app), query, matchesPrefixes).slice(0, maxResults);
   if (found.length === 0) {
     throw usageError(
       null,
@@ -73,6 +74,7 @@ export async function searchHelp(query: string, { style, width, called }: HelpLa
 }
 
 function rankDocuments(
+  app: Application,
   documents: readonly HelpDocument[],
   query: string,
   matchesPrefixes: boolean,
@@ -86,14 +88,15 @@ function rankDocuments(
   );
 
   // A query that is a command line, such as `lab run`, or the synonym of one, means that command first.
-  const line = findSynonym(query) ?? query;
+  const line = app.findSynonym(query) ?? query;
   const ofLine = documents.find(
-    ({ name, body }) => isCommandName(name) && name === line.split(' ')[0] && body.includes(`replab ${line}`),
+    ({ name, body }) =>
+      Object.hasOwn(app.commands, name) && name === line.split(' ')[0] && body.includes(`replab ${line}`),
   );
 
   // So does a query with the name of a command among its words, such as `network partition`.
   const words = listWords(query);
-  const named = matches.find(({ name }) => isCommandName(name) && words.includes(name));
+  const named = matches.find(({ name }) => Object.hasOwn(app.commands, name) && words.includes(name));
 
   const ids = new Set([line, ofLine?.id, named?.id, ...[...withPhrase, ...matches].map(({ id }) => id)]);
   return [...ids].flatMap((id) => documents.filter((document) => document.id === id));
@@ -114,7 +117,7 @@ function findMatches(
     searchOptions: {
       tokenize: listTerms,
       boost: { summary: 3, headings: 2 },
-      boostDocument: (id: string) => (id.startsWith('lab run ') ? labWeight : 1),
+      boostDocument: (id: string) => (id.startsWith('help ') ? 1 : lessonWeight),
     },
   });
   index.addAll(documents);
@@ -196,8 +199,9 @@ function scoreText(text: string, terms: readonly string[]): number {
   return score;
 }
 
-async function listDocuments(): Promise<readonly HelpDocument[]> {
-  const loaded = await Promise.all(commandNames.map((name) => commands[name].load()));
+async function listDocuments(app: Application): Promise<readonly HelpDocument[]> {
+  const loaded = await Promise.all(Object.values(app.commands).map((row) => row.load()));
+  const lessons = (await app.loadHelp()).listLessons();
   return [
     ...loaded.map(({ name, summary, notes = [], args, options, examples }) => {
       const paragraphs = [
@@ -214,15 +218,11 @@ async function listDocuments(): Promise<readonly HelpDocument[]> {
       summary,
       ...splitMarkdown(name === 'changelog' ? extractUpgradeSteps(text) : text),
     })),
-    ...labNames(ownLabs()).map((name) => {
-      const text = readFileSync(findLabFile(ownLabs(), name), 'utf8');
-      // The front matter, the steps, the answer keys and the templates are not for the reader.
-      const prose = text
-        .replaceAll(/^---\n[^]*?\n---\n|```[^]*?```|<!--[^]*?-->/g, '')
-        .replaceAll(/\{\{[^]*?\}\}/g, '…');
-      const summary = /^# (.+)/m.exec(prose)?.[1] ?? name;
-      return { id: `lab run ${name}`, name, summary, headings: '', body: splitMarkdown(prose).body };
-    }),
+    ...lessons.map(({ markdown, ...lesson }) => ({
+      ...lesson,
+      headings: '',
+      body: splitMarkdown(markdown).body,
+    })),
   ];
 }
 

@@ -1,32 +1,23 @@
 import type { Command, Example, Option } from './command.ts';
-import { commandNames, commands, groups, type CommandName } from '../commands/commands.ts';
-import type { Style } from '../../lib/style.ts';
+import type { Application, HelpContents, HelpLayout, HelpRow } from './application.ts';
 import { readAllTopics } from './topics.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
 import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
-import { groupModeOptions, listModesFor, listWordLimits } from './mode-help.ts';
+import { groupModeOptions, listModesWith, listWordLimits, optionNeeds } from './mode-help.ts';
 import { capitalize, count } from '../../lib/text.ts';
-
-/** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */
-export interface HelpLayout {
-  readonly style: Style;
-  readonly width: number;
-  readonly called: string;
-}
-
-type Row = readonly [label: string, text: string];
 
 /** The short texts are those of `--help`, and the full ones those of `help COMMAND` and `help --all`. */
 export async function formatHelp(
-  name: CommandName | null,
+  app: Application,
+  name: string | null,
   isFull: boolean,
   page: HelpLayout,
 ): Promise<string> {
-  if (name === null) return isFull ? await generalHelp(page) : overviewHelp(page);
-  return (isFull ? commandHelp : shortCommandHelp)(await commands[name].load(), page);
+  if (name === null) return isFull ? await generalHelp(app, page) : overviewHelp(await app.loadHelp(), page);
+  return (isFull ? commandHelp : shortCommandHelp)(await app.commands[name]!.load(), page);
 }
 
 const maxShortExamples = 3;
@@ -71,7 +62,7 @@ function joinParts(parts: readonly string[]): string {
 }
 
 function headParts(command: Command, { style, width, called }: HelpLayout): readonly string[] {
-  const modes = listModesFor(command.name);
+  const modes = listModesWith(command.needs);
   return [
     `${style.bold(typedAs('replab ', called))}${usageLine(command)}`,
     foldAt(capitalize(`${command.summary}.`), 0, width),
@@ -80,16 +71,16 @@ function headParts(command: Command, { style, width, called }: HelpLayout): read
 }
 
 function argumentsSection({ name, args }: Command, page: HelpLayout): string {
-  const rows = Object.values(args).map(({ placeholder, summary }): Row => [
+  const rows = Object.values(args).map(({ placeholder, summary }): HelpRow => [
     placeholder,
     `${summary}${markModes(`${name} ${placeholder}`)}`,
   ]);
   return section('Arguments', rows, page);
 }
 
-function ownOptionRows(command: Command, names: readonly string[]): readonly Row[] {
-  const ofCommand = markModes(command.name);
-  const hasOneMode = listModesFor(command.name)?.length === 1;
+function ownOptionRows(command: Command, names: readonly string[]): readonly HelpRow[] {
+  const ofCommand = markModes(command.name, command.needs);
+  const hasOneMode = listModesWith(command.needs)?.length === 1;
   return names.map((name) =>
     optionRow(name, command.options[name]!, hasOneMode ? '' : markModes(`--${name}`).replace(ofCommand, '')),
   );
@@ -110,52 +101,20 @@ function optionSections(command: Command, page: HelpLayout): readonly string[] {
   ];
 }
 
-function optionRow(name: string, option: Omit<Option<unknown>, 'parse'>, mark = ''): Row {
+function optionRow(name: string, option: Omit<Option<unknown>, 'parse'>, mark = ''): HelpRow {
   const { placeholder, summary, fallback } = option;
   const hasDefault = fallback !== null && fallback !== '0ms' && placeholder !== null;
   return [labelOption(name, option), `${summary}${hasDefault ? ` (default ${fallback})` : ''}${mark}`];
 }
 
-function markModes(word: string): string {
+function markModes(word: string, needs = optionNeeds[word]): string {
   const limits = listWordLimits(word);
-  const modes = listModesFor(word);
+  const modes = listModesWith(needs);
   const marks = modes === null ? limits : [modes.join(', '), ...limits];
   return marks.length === 0 ? '' : ` (${marks.join('; ')})`;
 }
 
-/** The uses of replab with their main commands, and where the rest is. */
-export const overview: Readonly<Record<string, readonly Row[]>> = {
-  'Break a cluster': [
-    ['up, down', 'start or remove a cluster; try --mode or --engine'],
-    ['watch, status, diff', 'see leaders, replication lag and divergence'],
-    ['put, get, sql, load', 'write and read data, or generate load'],
-    ['kill, partition, lag', 'crash a node, split the network, or delay replicas'],
-    ['failover, start, heal', 'promote a follower, restart nodes, or remove faults'],
-  ],
-  'Scripts, labs and CI': [
-    ['lab run FILE', 'run a file of these commands on a cluster of its own'],
-    ['lab next --tour', 'learn replication in a guided tour of about an hour'],
-    ['lab list', 'list all labs, to look up a topic'],
-    ['challenge', 'write your own node, and test it under faults'],
-    ['smoke', 'run a smoke test of all three modes, for CI'],
-  ],
-  'Test your program': [
-    ['init --example orders', 'copy a small server with a failover bug'],
-    ['init', 'write a replab.yaml for your own project'],
-    ['drill', 'check that your server recovers from failovers'],
-    ['run', 'run your tests against a replicated database'],
-    ['sweep', 'find duplicate and missing writes'],
-  ],
-  'More help': [
-    ['COMMAND --help', 'examples and main options'],
-    ['help COMMAND', 'the full reference of a command'],
-    ['help TOPIC', 'a manual page: by-hand, testing, troubleshooting'],
-    ['help WORDS', 'search commands, pages and labs: help replica lag'],
-    ['help --all', 'all commands, topics, global options and exit codes'],
-  ],
-};
-
-function overviewHelp(page: HelpLayout): string {
+function overviewHelp({ overview }: HelpContents, page: HelpLayout): string {
   const allRows = Object.values(overview).flat();
   return joinParts([
     foldAt(introduction, 0, page.width).replace('replab', page.style.bold('replab')),
@@ -165,16 +124,17 @@ function overviewHelp(page: HelpLayout): string {
 }
 
 /** The lists of commands and topics, by group. */
-export async function generalHelp(page: HelpLayout): Promise<string> {
+export async function generalHelp(app: Application, page: HelpLayout): Promise<string> {
   const { style, width, called } = page;
   const loaded = await Promise.all(
-    commandNames.map(async (name) => ({ row: commands[name], command: await commands[name].load() })),
+    Object.values(app.commands).map(async (row) => ({ row, command: await row.load() })),
   );
+  const { groups } = await app.loadHelp();
   const lists = Object.entries(groups).map(([group, title]) => {
     const members = loaded.filter(({ row }) => row.group === group);
     return section(
       title,
-      members.map(({ command }) => [command.name, command.summary + markModes(command.name)]),
+      members.map(({ command }) => [command.name, command.summary + markModes(command.name, command.needs)]),
       page,
     );
   });
@@ -248,7 +208,7 @@ function examplesSection(examples: readonly Example[], { style, width, called }:
 
 function section(
   title: string,
-  rows: readonly Row[],
+  rows: readonly HelpRow[],
   { style, width, called }: HelpLayout,
   alignedWith = rows,
 ): string {

@@ -1,6 +1,5 @@
-import type { Context, LabRequest, ShellResult, PrintedError } from './command.ts';
-import type { WatchedRun, WatchedCluster } from '../watch/watched.ts';
-import type { TaskScreen } from '../labs/aid.ts';
+import type { Application } from './application.ts';
+import type { Context, ShellResult, PrintedError } from './command.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output, OutputStreams } from './output.ts';
 import type { ParsedCommand } from './parse.ts';
@@ -11,26 +10,13 @@ export type Globals = ParsedCommand['globals'];
 
 /** The environment of a command line: the process, a line of the shell, or another command. */
 export interface Host extends OutputStreams {
+  readonly app: Application;
   readonly colour: boolean;
   readonly interrupts: Interrupts;
   readonly stdin: Context['stdin'];
   progress(enabled: boolean, isSparse: boolean): ProgressLine;
-  /**
-   * Shows a screen until the user leaves it. False or null: there is no terminal for it, so the result is printed as
-   * lines.
-   */
-  readonly show:
-    | ((screen: WatchedCluster | WatchedRun, output: Output, signal: AbortSignal) => Promise<boolean>)
-    | null;
-  /** Shows a lab on a screen and returns the exit code; null if the lab has to be printed as lines. */
-  readonly showLab?: (
-    result: LabRequest,
-    output: Output,
-    signal: AbortSignal,
-    onGoOn: () => void,
-  ) => Promise<number | null>;
-  /** The screen of tasks; null if they have to be asked in lines. */
-  readonly findTaskScreen?: (signal: AbortSignal) => TaskScreen | null;
+  /** As in `Terminal`; null if the output is not that of the process, so that no screen can open. */
+  readonly onScreenOpen: ((close: () => void) => void) | null;
   /** Runs lines from a terminal or standard input; null inside another shell or command. */
   readonly shell: ((asked: ShellResult, inherited: Globals, output: Output) => Promise<number>) | null;
   /** Commands that never end are refused, because no user is there to interrupt them. */

@@ -1,46 +1,12 @@
 import type { Command } from './command.ts';
-import type { CommandName } from '../commands/commands.ts';
+import { hasOneLog, hasSetting, runs, type Ability } from './abilities.ts';
 import { databases } from '../../engines/engines.ts';
 import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
-import type { Op } from '../../replication/requests/request.ts';
 import { workloadNames, workloads } from '../../verify/workloads/workloads.ts';
 
-type Ability = (mode: ModeDescriptor) => boolean;
-
-const runs =
-  (operation: Op['kind']): Ability =>
-  ({ accepted }) =>
-    accepted.operations.includes(operation);
-const hasSetting =
-  (setting: string): Ability =>
-  ({ options }) =>
-    options.some(({ name }) => name === setting);
-const hasOneLog: Ability = ({ leaderPer }) => leaderPer === 'shard';
-const hasFollowers: Ability = ({ leaderPer }) => leaderPer !== null;
-
-/** The ability that a command or an option needs. `test/e2e/advice.test.ts` compares the commands with the refusals. */
-const needs: Readonly<Partial<Record<CommandName | `--${string}`, Ability>>> = {
-  log: hasOneLog,
-  lost: hasOneLog,
-  sink: hasOneLog,
-  sql: runs('sql'),
-  skip: runs('sql'),
-  checkpoint: runs('sql'),
-  incr: runs('incr'),
-  cas: runs('cas'),
-  edit: runs('edit'),
-  hints: runs('hints'),
-  repair: hasSetting('anti-entropy'),
-  conflicts: hasSetting('conflict'),
-  offline: hasSetting('offline'),
-  online: hasSetting('offline'),
-  topology: hasSetting('topology'),
-  home: hasSetting('homes'),
-  promote: hasFollowers,
-  failover: hasFollowers,
-  switchover: hasFollowers,
-  node: ({ leaderPer }) => leaderPer !== 'region',
+/** The ability that an option needs, in each command that has it. */
+export const optionNeeds: Readonly<Record<string, Ability>> = {
   '--shard': ({ hasShards }) => hasShards,
   '--shards': ({ hasShards }) => hasShards,
   '--preset': ({ presets }) => presets.length > 0,
@@ -51,9 +17,8 @@ const needs: Readonly<Partial<Record<CommandName | `--${string}`, Ability>>> = {
   '--log': hasSetting('log'),
 };
 
-/** The modes of the built-in nodes that have this command or option; null: all have it. */
-export function listModesFor(word: string): readonly string[] | null {
-  const ability = needs[word as keyof typeof needs];
+/** The modes of the built-in nodes that have this ability; null if nothing is needed. */
+export function listModesWith(ability: Ability | undefined): readonly string[] | null {
   return ability === undefined ? null : replicationModes.filter(ability).map(({ name }) => name);
 }
 

@@ -50,6 +50,25 @@ const sqlTypos = [
   /values were supplied|values for \d+ columns|INSERT has more|Column count/,
 ];
 
+export type LineVerdict =
+  | 'passed'
+  | 'inconclusive'
+  | 'not-run'
+  | 'failed'
+  | 'mistake'
+  | 'broken'
+  | 'interrupted';
+
+/** Translates the result of a line of a script. `!` turns only a real failure into a pass, because no other proves anything. */
+export function verdictOfExit(exit: number, negated: boolean, document: object | null = null): LineVerdict {
+  const obstacle = findObstacle(exit, document, negated);
+  if (obstacle !== null) return obstacle === 'machine' ? 'not-run' : 'mistake';
+  if (exit === exitCodes.internal) return 'broken';
+  if (exit === exitCodes.interrupted || exit === exitCodes.terminated) return 'interrupted';
+  if (exit === exitCodes.inconclusive) return 'inconclusive';
+  return (exit === exitCodes.ok) === negated ? 'failed' : 'passed';
+}
+
 export function isMachineError({
   code,
   facts,

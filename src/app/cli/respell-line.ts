@@ -2,8 +2,8 @@ import { usageError } from '../../cluster/control/errors/errors.ts';
 import { describePasted, retypePasted } from '../../lib/pasted.ts';
 import { isUnitOf } from '../../lib/spelling.ts';
 import type { Command } from './command.ts';
-import { respellOption } from '../commands/line-names.ts';
-import { hasOnlyOwnWords, respell, type Valued } from './spellings.ts';
+import { respellOption } from './line-names.ts';
+import { hasOnlyOwnWords, respell, spelledAs, type Valued } from './spellings.ts';
 import { globalsOfCommand } from './global-options.ts';
 import { didYouMean } from '../../lib/closest-word.ts';
 
@@ -15,19 +15,20 @@ export function respellLine(command: Command, words: readonly string[]): readonl
   const options = [...Object.entries(command.options), ...globalsOfCommand(command)];
   const args = Object.entries(command.args);
   const isVerbatim = args.some(([, { verbatim }]) => verbatim);
+  const owner = spelledAs(command);
   const waiting = words.toReversed();
   const line: string[] = [];
   const before: string[] = [];
   let takesOptions = true;
 
   const takeValue = (name: string, of: Valued, typed: string): string => {
-    const spell = (text: string): string => respell(command.name, name, text, { of, before });
+    const spell = (text: string): string => respell(owner, name, text, { of, before });
     const unit = waiting.at(-1) ?? '';
     // An amount is never valid without its unit, so `2 s` has no other meaning. Text of users keeps its blank.
     const isSplit =
       takesAmount(name, of) && isUnitOf(typed, unit) && !spell(`${typed} ${unit}`).includes(' ');
     const value = spell(isSplit ? `${typed} ${waiting.pop()}` : typed);
-    if (hasOnlyOwnWords(command.name, name, typed, { of, before })) refuseUnclear(command.name, value, spell);
+    if (hasOnlyOwnWords(owner, name, typed, { of, before })) refuseUnclear(command.name, value, spell);
     return value;
   };
 

@@ -1,25 +1,25 @@
-import { isCommandName, type CommandName } from '../commands/commands.ts';
+import type { Application } from './application.ts';
 import { findTopic, type Topic } from './topics.ts';
 import { meantCommand } from './meant.ts';
 import { didYouMean } from '../../lib/closest-word.ts';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { wordsTaken } from './global-options.ts';
-import { respellCommand, respellOption } from '../commands/line-names.ts';
+import { respellCommand, respellOption } from './line-names.ts';
 import { isUnitOf } from '../../lib/spelling.ts';
 import { describePasted, retypePasted } from '../../lib/pasted.ts';
 
 /** The request in a command line, known before any command is loaded. */
 export type CommandRoute =
   | { readonly kind: 'welcome' }
-  | { readonly kind: 'help'; readonly command: CommandName | null; readonly isFull: boolean }
+  | { readonly kind: 'help'; readonly command: string | null; readonly isFull: boolean }
   | { readonly kind: 'search'; readonly query: string }
   | { readonly kind: 'topic'; readonly topic: Topic }
-  | { readonly kind: 'command'; readonly name: CommandName; readonly words: readonly string[] };
+  | { readonly kind: 'command'; readonly name: string; readonly words: readonly string[] };
 
 const shortHelp: CommandRoute = { kind: 'help', command: null, isFull: false };
 
 /** Throws ReplabError `usage`, with a guess at what was meant. */
-export function route(argv: readonly string[]): CommandRoute {
+export function route(app: Application, argv: readonly string[]): CommandRoute {
   let at = 0;
   for (let taken = 0; at < argv.length; at += taken) {
     const known = wordsTaken(respellOption(argv[at]!));
@@ -28,21 +28,29 @@ export function route(argv: readonly string[]): CommandRoute {
   }
   const before = argv.slice(0, at);
   const [typed, ...after] = argv.slice(at);
-  const word = typed === undefined ? undefined : respellCommand(respellOption(typed));
+  const word = typed === undefined ? undefined : respellCommand(app.commands, respellOption(typed));
   if (word === undefined && before.length > 0)
     throw usageError(null, 'The name of the command is missing: there are only options.');
   if (word === undefined) return { kind: 'welcome' };
-  if (word === '--help' || word === '-h') return helpFor(after.filter((rest) => rest === '--all'));
+  if (word === '--help' || word === '-h')
+    return helpFor(
+      app,
+      after.filter((rest) => rest === '--all'),
+    );
   if (word === '--version' || word === '-V')
     return { kind: 'command', name: 'version', words: [...before, ...after] };
-  if (word === 'help') return helpFor(after.map(respellCommand));
-  const name = nameOf(word);
+  if (word === 'help')
+    return helpFor(
+      app,
+      after.map((one) => respellCommand(app.commands, one)),
+    );
+  const name = nameOf(app, word);
   return asksForHelp(after)
     ? { kind: 'help', command: name, isFull: false }
     : { kind: 'command', name, words: [...before, ...after] };
 }
 
-function helpFor(typed: readonly string[]): CommandRoute {
+function helpFor(app: Application, typed: readonly string[]): CommandRoute {
   const words = typed.filter((word) => respellOption(word) !== '--all');
   if (asksForHelp(words) || words.join(' ') === 'help') return shortHelp;
   if (words.length === 0) return { kind: 'help', command: null, isFull: typed.length > 0 };
@@ -50,21 +58,21 @@ function helpFor(typed: readonly string[]): CommandRoute {
   if (option !== undefined)
     throw usageError(null, `\`help\` has no option ${option}. To search for a word, leave out its dashes.`);
   const name = words.join('-');
-  if (isCommandName(name)) return { kind: 'help', command: name, isFull: true };
+  if (Object.hasOwn(app.commands, name)) return { kind: 'help', command: name, isFull: true };
   const topic = findTopic(name);
   if (topic !== null) return { kind: 'topic', topic };
   for (const word of words) refusePasted(word);
   return { kind: 'search', query: words.join(' ') };
 }
 
-function nameOf(word: string): CommandName {
-  if (isCommandName(word)) return word;
+function nameOf(app: Application, word: string): string {
+  if (Object.hasOwn(app.commands, word)) return word;
   refusePasted(word);
   if (word.startsWith('-')) {
     const meant = didYouMean(word === '-v' ? '--version' : null);
     throw usageError(null, `There is no option ${word} before the name of a command.${meant}`);
   }
-  const meant = findTopic(word) === null ? meantCommand(word) : `help ${word}`;
+  const meant = findTopic(word) === null ? meantCommand(app, word) : `help ${word}`;
   throw usageError(null, `There is no command ${JSON.stringify(word)}.${didYouMean(meant)}`);
 }
 

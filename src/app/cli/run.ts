@@ -24,7 +24,7 @@ export interface CommandRunOptions {
   readonly interrupts: Interrupts;
   context(signal: AbortSignal, timeoutMs: number): Context;
   /** Prints the result. The time limit includes this, because a stream runs while it is printed. */
-  finish(result: CommandResult, signal: AbortSignal): Promise<void>;
+  finish(result: CommandResult): Promise<void>;
 }
 
 /**
@@ -58,7 +58,7 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
 
   const runAndPrint = async (): Promise<void> => {
     const result = await command.run(options.context(aborter.signal, timeoutMs), input);
-    return options.finish(result, aborter.signal);
+    return options.finish(result);
   };
   const work = runAndPrint();
   try {

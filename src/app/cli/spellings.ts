@@ -1,13 +1,11 @@
 import { existsSync } from 'node:fs';
-import { matchExtension } from '../../cluster/user-files/read.ts';
 import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
 import { modeNames } from '../../replication/modes.ts';
-import type { Arg, Option } from './command.ts';
+import type { Arg, Command, Option } from './command.ts';
 import { wordsOfPlaceholder } from './completes.ts';
-import { isProgramCommand } from '../commands/shared/program-commands.ts';
 
 /** An argument or an option with a value. */
-export type Valued = Pick<Arg<unknown> | Option<unknown>, 'placeholder' | 'completes'>;
+export type Valued = Pick<Arg<unknown> | Option<unknown>, 'placeholder' | 'completes' | 'spelling'>;
 
 interface Slot {
   readonly of: Valued;
@@ -15,7 +13,8 @@ interface Slot {
   readonly before: readonly string[];
 }
 
-type Spelling = (typed: string, slot: Slot) => string;
+/** Gives a typed value its canonical spelling. */
+export type Spelling = (typed: string, slot: Slot) => string;
 
 /** Each applies only where its word is a possible value. */
 const otherNames: ReadonlyMap<string, string> = new Map(
@@ -54,7 +53,8 @@ const ownWords: Spelling = (typed, { of }) => {
 };
 
 /** Only the name before the version has other spellings. */
-const engineWord: Spelling = (typed, slot) => typed.replace(/^[^@]+/, (name) => ownWords(name, slot));
+export const engineSpelling: Spelling = (typed, slot) =>
+  typed.replace(/^[^@]+/, (name) => ownWords(name, slot));
 
 /**
  * Completes a unique prefix of a mode: `multi` is multi-leader. `leader` is not unique, although only leaderless begins
@@ -94,7 +94,7 @@ function each(keys: string, spelling: Spelling): readonly (readonly [string, Spe
 
 /**
  * Says which values are words of replab, and which are text of users. A key is a placeholder, or `COMMAND.NAME` for one
- * argument or option. Choices such as `on|off` need no row.
+ * argument or option. Choices such as `on|off` need no row, and neither does a value that declares its `spelling`.
  */
 const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each(
@@ -108,8 +108,7 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each('NODE NODES NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
-  ...each('up.engine smoke.engine *.with engines.engine engines.server', engineWord),
-  ['lab.engine', (typed, slot) => typed.replaceAll(/[^,]+/g, (one) => engineWord(one.trim(), slot))],
+  ...each('up.engine *.with engines.engine engines.server', engineSpelling),
   ['*.mode', modeWord],
   ['NAME=VALUE', setting],
   ['[NODE:]NAME=VALUE', lowerPart(/^n\d+:/i)],
@@ -131,22 +130,16 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
   ['up.latency', wordOrFile(/^[a-z-]+$|^[\d.,]+\s?[a-z]+$|^[^{/]+=/i)],
   ['disk.value', (typed, { before }) => (before[1] === 'slow' ? respellWords(typed) : typed)],
   ['sink.action', (typed, { before }) => (before.length === 1 ? lowerAscii(typed) : typed)],
-  [
-    'lab.names',
-    (typed, { before: [action] }) =>
-      action === 'grade' ||
-      action === 'new' ||
-      /[./]/.test(typed) ||
-      existsSync(matchExtension(`${typed}.md`))
-        ? typed
-        : lowerAscii(typed).replaceAll(/[_ ]/g, '-'),
-  ],
 ]);
+
+/** The name under which the table has the values of a command. All that start a cluster have the options of `up`. */
+export function spelledAs({ name, takesModeOptions }: Command): string {
+  return takesModeOptions === undefined ? name : 'up';
+}
 
 /** Null: the table lacks a row for it, which a test reports. */
 export function findSpelling(command: string, name: string, of: Valued): Spelling | null {
-  const own =
-    spellings.get(`${isProgramCommand(command) ? 'up' : command}.${name}`) ?? spellings.get(`*.${name}`);
+  const own = of.spelling ?? spellings.get(`${command}.${name}`) ?? spellings.get(`*.${name}`);
   if (own !== undefined) return own;
   const isChoice = of.completes?.kind === 'words' && of.completes.fixed !== undefined;
   if (isChoice || wordsOfPlaceholder(of.placeholder).length > 0) return ownWords;
@@ -162,6 +155,6 @@ export function respell(command: string, name: string, typed: string, slot: Slot
 export function hasOnlyOwnWords(command: string, name: string, typed: string, { of, before }: Slot): boolean {
   const spelling = findSpelling(command, name, of);
   if (spelling === setting) return !/^(?:homes|publish|conflict)=/i.test(typed);
-  const isOwn = spelling === ownWords || spelling === engineWord || spelling === modeWord;
+  const isOwn = spelling === ownWords || spelling === engineSpelling || spelling === modeWord;
   return isOwn || (command === 'disk' && before[1] === 'slow');
 }

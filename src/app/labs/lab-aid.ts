@@ -1,25 +1,24 @@
-import type { LabAid } from './aid.ts';
+import type { LabAid, TaskScreen } from './aid.ts';
 import { textWidth } from '../../lib/fold.ts';
-import { type Output, wantsColour } from '../cli/output.ts';
+import { wantsColour } from '../cli/output.ts';
 import { trustColours } from '../cli/guard.ts';
 import { readable } from '../cli/readable.ts';
 import { createProgress } from '../cli/progress.ts';
 import { readPromptedLines, readTypedLines } from '../cli/typed-lines.ts';
-import { commands } from '../commands/commands.ts';
-import { ReplabError, describeError } from '../../cluster/control/errors/errors.ts';
-import { parseWords } from '../cli/parse.ts';
-import { route } from '../cli/route.ts';
+import { explainInvalidLine } from '../cli/check-line.ts';
+import type { Context } from '../cli/command.ts';
+import { canOpenScreen, prepareScreen } from '../cli/screen-io.ts';
 
 /** The parts of this process that labs use. */
-export function labAid(
-  signal: AbortSignal,
-  { calledAs, err, quiet }: Pick<Output, 'calledAs' | 'err' | 'quiet'>,
-): LabAid {
+export function labAid(context: Context): LabAid {
+  const { signal, terminal } = context;
+  const { calledAs, err, quiet } = terminal.output;
+  const isInteractive = process.stdout.isTTY && process.stdin.isTTY && process.env['CI'] !== 'true';
   // `columns` is undefined without a terminal, and 0 on a terminal without a size.
   const columns = (process.stdout.columns as number | undefined) ?? 0;
   const width = textWidth(columns);
   return {
-    lineFault,
+    lineFault: (words) => explainInvalidLine(terminal.app, words),
     warn: (text) => void (quiet || err(`${text}\n`)),
     typed: (prompt) =>
       prompt !== undefined && process.stdin.isTTY
@@ -32,7 +31,8 @@ export function labAid(
     calledElsewhere: calledAs?.('in another terminal') ?? 'replab',
     columns: columns > 0 ? columns : null,
     rows: process.stdout.rows || null,
-    isInteractive: process.stdout.isTTY && process.stdin.isTTY && process.env['CI'] !== 'true',
+    isInteractive,
+    showTasks: isInteractive && canOpenScreen(context) ? (...tasks) => showTasks(context, ...tasks) : null,
     width,
     draw: process.env['INK_SCREEN_READER'] === 'true' ? undefined : drawAsText,
     drawLesson: async (played) => (await import('./screens/lab/lesson.ts')).drawLesson(played),
@@ -46,14 +46,12 @@ async function drawAsText(...[now, before]: Parameters<NonNullable<LabAid['draw'
   return trustColours(printPicture(now, before, stdout.columns || 80, wantsColour(stdout, env)));
 }
 
-/** Says in sentences why a command line is not valid; null if it is valid. Runs nothing. */
-async function lineFault(words: readonly string[]): Promise<string | null> {
-  try {
-    const asked = route(words);
-    if (asked.kind === 'command') parseWords(await commands[asked.name].load(), asked.words);
-    return null;
-  } catch (error) {
-    if (error instanceof ReplabError && error.code === 'usage') return describeError(error).what;
-    throw error;
-  }
+async function showTasks(
+  context: Context,
+  ...[works, around]: Parameters<TaskScreen>
+): ReturnType<TaskScreen> {
+  const io = prepareScreen(context);
+  const { openTaskScreen } = await import('./screens/task/screen.ts');
+  const { wantsMotion } = await import('../watch/slow-motion.ts');
+  return await openTaskScreen(works, around, { ...io, hasMotion: wantsMotion(process.env) });
 }

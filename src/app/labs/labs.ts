@@ -14,7 +14,8 @@
  * Three parameters recur: `asked` has the parsed arguments, `context` the state directory, the seed and the abort signal,
  * and `aid` the terminal. `again` is the command line that repeats a run.
  */
-import type { CommandResult, Context, LabAsked, StreamItem } from '../cli/command.ts';
+import type { CommandResult, Context, StreamItem } from '../cli/command.ts';
+import type { LabAsked } from './asked.ts';
 import { labNames, ownLabs, suiteNames } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';

@@ -7,8 +7,6 @@ import { calledAs, calledElsewhere } from '../cli/called-as.ts';
 import type { Host } from '../cli/host.ts';
 import { printError, wantsColour } from '../cli/output.ts';
 import { createProgress } from '../cli/progress.ts';
-import { show } from '../watch/commands/show.ts';
-import { findTaskScreen, showLab } from '../labs/screens/show-lab.ts';
 import { catchInterrupts } from '../cli/run.ts';
 import { fstatSync, writeSync } from 'node:fs';
 import { escapeInLines } from '../../lib/controls.ts';
@@ -63,14 +61,15 @@ async function drained(): Promise<void> {
 
 /** Runs no command, because shells call it at every tab. Prints no errors. */
 async function completeOnly(): Promise<number> {
+  const { commands } = await import('./commands.ts');
   const { completeForShell } = await import('../cli/complete/main.ts');
-  out(await completeForShell(argv.slice(1)));
+  out(await completeForShell(commands, argv.slice(1)));
   return exitCodes.ok;
 }
 
 async function executeLine(): Promise<number> {
-  const { execute } = await import('../cli/execute.ts');
-  const host: Host = {
+  const { replab, runReplab } = await import('./replab.ts');
+  const host: Omit<Host, 'app'> = {
     out,
     err,
     drained,
@@ -89,14 +88,10 @@ async function executeLine(): Promise<number> {
     stdin: async (limit, take) =>
       (await import('../../cluster/user-files/input.ts')).readStandardInput(limit, take),
     progress: (enabled, isSparse) => createProgress(process.stderr, enabled, isSparse),
-    show: (screen, output, signal) =>
-      show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),
-    showLab: (result, output, signal, onGoOn) =>
-      showLab(result, { output, signal, onGoOn, onOpen: (close) => (closeScreen = close) }),
-    findTaskScreen: (signal) => findTaskScreen({ signal, onOpen: (close) => (closeScreen = close) }),
+    onScreenOpen: (close) => (closeScreen = close),
     shell: async (asked, inherited, output) => {
       const { runShell } = await import('../cli/shell/shell.ts');
-      return runShell(asked, { host: { ...host, inherited }, output, interrupts });
+      return runShell(asked, { host: { ...host, app: replab, inherited }, output, interrupts });
     },
     isOfLab: process.env['REPLAB_IN_LAB'] === '1',
     // In a test under `run`, no person reads what to type next.
@@ -104,7 +99,7 @@ async function executeLine(): Promise<number> {
     findsOptionsFile: true,
     inherited: {},
   };
-  return execute(argv, host);
+  return runReplab(argv, host);
 }
 
 exit(await (argv[0] === '__complete' ? completeOnly() : executeLine()));

@@ -7,28 +7,14 @@ import { addFolder } from '../../lib/shell-words.ts';
 import { findSpelled } from '../../lib/spelling.ts';
 import { hidePasswords } from '../../lib/url-password.ts';
 import type { Command } from '../cli/command.ts';
-import { commands } from '../commands/commands.ts';
+import type { UsedOptionsFile } from '../cli/application.ts';
+import { testingCommands } from '../testing/commands/commands.ts';
 import { resolveOptionPath } from '../commands/shared/mode-options.ts';
 import { listPresetSettings } from '../commands/shared/presets.ts';
 import { commandKeys, isProgramCommand, programCommands } from '../commands/shared/program-commands.ts';
 import { respellAs } from '../cli/spellings.ts';
 import { parseWords, type ParsedCommand } from '../cli/parse.ts';
 import { mistakeInFile, readFileEntries, type FileEntry } from './options-yaml.ts';
-
-export interface UsedOptionsFile {
-  readonly path: string;
-  /** The command line, with the options of the file before those that the user typed. */
-  readonly parsed: ParsedCommand;
-  /** See `Context.fileCommand`. */
-  readonly command: string | undefined;
-  /** Tells the user what came from the file; empty if nothing did. */
-  readonly sentence: string;
-  /** See `Context.ignoresSecondStore`. */
-  readonly ignoresSecondStore: boolean;
-  readonly warnings: readonly string[];
-  /** Adds the line of the file to an error about one of its options, which only the command could find. */
-  locate(error: ReplabError): ReplabError;
-}
 
 const programKeys = Object.values(commandKeys);
 
@@ -39,7 +25,7 @@ export async function applyOptionsFile(
   path: string,
 ): Promise<UsedOptionsFile> {
   // One file serves several commands, and each leaves out the options that it lacks.
-  const owners = await Promise.all(programCommands.map((name) => commands[name].load()));
+  const owners = await Promise.all(programCommands.map((name) => testingCommands[name]!.load()));
   const options = Object.fromEntries(owners.toReversed().flatMap((one) => Object.entries(one.options)));
   const run = { ...owners[0]!, options };
   const all = readFileEntries(path).map((entry) => checkEntry(run, [command, ...owners], path, entry));

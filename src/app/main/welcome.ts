@@ -6,7 +6,7 @@ import { count } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { findStanding, isOnTour, numberInTrack, type CourseStanding } from '../labs/course/standing.ts';
 import { typedAs } from '../cli/called-as.ts';
-import type { HelpLayout } from '../cli/help.ts';
+import type { HelpLayout } from '../cli/application.ts';
 
 const introduction =
   'replab is a replication lab for your terminal. Break a cluster, learn how replication works, or test your own program against failovers.';

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { searchHelp } from '../../../src/app/cli/help-search.ts';
 import { plain } from '../../../src/lib/style.ts';
+import { replab } from '../../../src/app/main/replab.ts';
 
-const search = (query: string) => searchHelp(query, { style: plain, width: 80, called: 'replab' });
+const search = (query: string) => searchHelp(replab, query, { style: plain, width: 80, called: 'replab' });
 
 test.for([
   ['idempotency', 'help sweeps', /idempoten/],

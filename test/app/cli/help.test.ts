@@ -1,13 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import {
-  commandHelp,
-  formatHelp,
-  generalHelp,
-  overview,
-  type HelpLayout,
-} from '../../../src/app/cli/help.ts';
+import { commandHelp, formatHelp, generalHelp } from '../../../src/app/cli/help.ts';
+import { helpContents } from '../../../src/app/main/help-contents.ts';
+import { replab } from '../../../src/app/main/replab.ts';
+import type { HelpLayout } from '../../../src/app/cli/application.ts';
 import { readable } from '../../../src/app/cli/readable.ts';
-import { commandNames, commands } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { readTopics } from '../../../src/app/cli/topics.ts';
 import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
@@ -20,22 +17,24 @@ const page: HelpLayout = { style: plain, width: 96, called: 'replab' };
 
 describe('help', () => {
   test('names every command with its summary, and every exit code', async () => {
-    const text = await generalHelp(page);
+    const text = await generalHelp(replab, page);
     for (const name of commandNames) expect(text).toMatch(new RegExp(`^  ${name} `, 'm'));
     for (const code of Object.values(exitCodes)) expect(text).toMatch(new RegExp(`^  ${code} +[a-z]`, 'm'));
   });
 
   test('--help fits 40 lines, and names only commands that exist', async () => {
-    const text = await formatHelp(null, false, { ...page, width: 80 });
+    const text = await formatHelp(replab, null, false, { ...page, width: 80 });
     expect(text.split('\n').length).toBeLessThanOrEqual(40);
-    const named = Object.values(overview).flatMap((rows) => rows.flatMap(([label]) => label.split(', ')));
+    const named = Object.values(helpContents.overview).flatMap((rows) =>
+      rows.flatMap(([label]) => label.split(', ')),
+    );
     for (const line of named) expect([...commandNames, 'help', 'COMMAND']).toContain(line.split(' ')[0]);
   });
 
   test.for(commandNames)(
     '%s --help fits 40 lines, has its examples first, and points to the rest',
     async (name) => {
-      const text = await formatHelp(name, false, { ...page, width: 80 });
+      const text = await formatHelp(replab, name, false, { ...page, width: 80 });
       expect(text.split('\n').length).toBeLessThanOrEqual(40);
       expect(/^(Examples|Arguments|Options|Main options)$/m.exec(text)?.[1]).toBe('Examples');
       expect(text).toContain(`\`replab help ${name}\``);
@@ -77,7 +76,7 @@ describe('help', () => {
   test('a topic is a page that fits the terminal, without marks of Markdown, and has no command’s name', async () => {
     const topics = readTopics();
     expect(topics.length).toBeGreaterThan(3);
-    const general = await generalHelp(page);
+    const general = await generalHelp(replab, page);
     for (const topic of topics) {
       expect(commandNames).not.toContain(topic.name);
       const group = general
@@ -108,7 +107,7 @@ describe('help', () => {
 
   test('marks what only some modes have, and groups the options of up', async () => {
     const wide = { ...page, width: 300 };
-    expect(await generalHelp(wide)).toMatch(/^ {2}edit .*\(multi-leader\)$/m);
+    expect(await generalHelp(replab, wide)).toMatch(/^ {2}edit .*\(multi-leader\)$/m);
     expect(commandHelp(await commands.put.load(), wide)).toMatch(/--show-epoch .*\(single-leader\)$/m);
     const load = commandHelp(await commands.load.load(), wide);
     expect(load).toContain('(counter: only single-leader or multi-leader; append: only single-leader)');

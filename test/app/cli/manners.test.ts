@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { execute } from '../../../src/app/cli/execute.ts';
 import type { Host } from '../../../src/app/cli/host.ts';
-import { commandNames, commands } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
+import { runReplab } from '../../../src/app/main/replab.ts';
 
 /** A command line as it would run alone, with what it said. */
 async function say(...argv: readonly string[]) {
@@ -13,11 +13,11 @@ async function say(...argv: readonly string[]) {
     interrupts: { onFirst: () => {} },
     stdin: () => Promise.reject(new Error('nobody types')),
     progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
-    show: null,
+    onScreenOpen: null,
     shell: null,
     inherited: {},
   };
-  return { exit: await execute(argv, host), ...said };
+  return { exit: await runReplab(argv, host), ...said };
 }
 
 describe.for(commandNames)('%s', (name) => {

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { parseWords } from '../../../src/app/cli/parse.ts';
 import { globalsOfCommand } from '../../../src/app/cli/global-options.ts';
-import { commandNames, commands, type CommandName } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 
-async function parse(name: CommandName, ...words: readonly string[]) {
+async function parse(name: string, ...words: readonly string[]) {
   return parseWords(await commands[name].load(), words);
 }
 
-async function mistake(name: CommandName, ...words: readonly string[]): Promise<string> {
+async function mistake(name: string, ...words: readonly string[]): Promise<string> {
   try {
     await parse(name, ...words);
   } catch (error) {
@@ -151,6 +151,6 @@ test.for([
   ['events -f', 'Did you mean --follow?'],
   ['put greeting hello world', "Did you mean 'hello world'?"],
 ] as const)('%s: %s', async ([line, says]) => {
-  const [name, ...words] = line.split(' ') as [CommandName, ...string[]];
+  const [name, ...words] = line.split(' ') as [string, ...string[]];
   expect(await mistake(name, ...words)).toContain(says);
 });

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { execute } from '../../../src/app/cli/execute.ts';
-import { commandNames, commands } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { tempDir } from '../../support/until.ts';
+import { runReplab } from '../../../src/app/main/replab.ts';
 
 const connectionStrings = [
   'postgres://app:Tulip@Rose:Iris/Lily#Fern,Moss=Reed%40Sage"Palm\'Teak{Pine}@127.0.0.1:1/shop',
@@ -19,14 +19,14 @@ async function expectHidden(name: string, words: readonly string[]): Promise<voi
   for (const json of [[], ['--json']]) {
     let printed = '';
     const print = (text: string): void => void (printed += text);
-    const exit = await execute([name, ...json, ...words], {
+    const exit = await runReplab([name, ...json, ...words], {
       out: print,
       err: print,
       colour: false,
       interrupts: { onFirst: () => {} },
       stdin: () => Promise.reject(new Error('nobody types')),
       progress: () => ({ say: () => {}, announce: print, end: () => {} }),
-      show: null,
+      onScreenOpen: null,
       shell: null,
       inherited: {},
     });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { route } from '../../../src/app/cli/route.ts';
+import { replab } from '../../../src/app/main/replab.ts';
 
 describe('route', () => {
   test.for([
@@ -22,16 +23,16 @@ describe('route', () => {
     [['--version'], { kind: 'command', name: 'version', words: [] }],
     [['-V', '--json'], { kind: 'command', name: 'version', words: ['--json'] }],
   ] as const)('%j', ([argv, expected]) => {
-    expect(route(argv)).toEqual(expected);
+    expect(route(replab, argv)).toEqual(expected);
   });
 
   test('help of a topic, or of the nearest', () => {
-    expect(() => route(['regions'])).toThrow(/no command "regions". Did you mean help regions\?/);
-    expect(route(['help', 'regions'])).toMatchObject({ kind: 'topic', topic: { name: 'regions' } });
-    expect(route(['help', 'stale', 'reads'])).toMatchObject({ topic: { name: 'stale-reads' } });
-    expect(route(['help', 'Log_Kinds'])).toMatchObject({ topic: { name: 'log-kinds' } });
-    expect(route(['help', 'docs/drills.md'])).toMatchObject({ topic: { name: 'drills' } });
-    expect(() => route(['help', 'put', '--json'])).toThrow('has no option --json');
+    expect(() => route(replab, ['regions'])).toThrow(/no command "regions". Did you mean help regions\?/);
+    expect(route(replab, ['help', 'regions'])).toMatchObject({ kind: 'topic', topic: { name: 'regions' } });
+    expect(route(replab, ['help', 'stale', 'reads'])).toMatchObject({ topic: { name: 'stale-reads' } });
+    expect(route(replab, ['help', 'Log_Kinds'])).toMatchObject({ topic: { name: 'log-kinds' } });
+    expect(route(replab, ['help', 'docs/drills.md'])).toMatchObject({ topic: { name: 'drills' } });
+    expect(() => route(replab, ['help', 'put', '--json'])).toThrow('has no option --json');
   });
 
   test.for([
@@ -42,6 +43,6 @@ describe('route', () => {
     ['-v', /Did you mean --version\?/],
     ['--loud', /no option --loud before/],
   ] as const)('%s is usage', ([word, message]) => {
-    expect(() => route([word])).toThrow(message);
+    expect(() => route(replab, [word])).toThrow(message);
   });
 });

@@ -4,9 +4,9 @@ import { parseWords } from '../../../src/app/cli/parse.ts';
 import { notePasted } from '../../../src/app/cli/pasted-words.ts';
 import { route } from '../../../src/app/cli/route.ts';
 import { readLine } from '../../../src/app/cli/shell/line.ts';
-import { commandNames, commands } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { wordsOfPlaceholder } from '../../../src/app/cli/completes.ts';
-import { findSpelling, respell, type Valued } from '../../../src/app/cli/spellings.ts';
+import { findSpelling, respell, spelledAs, type Valued } from '../../../src/app/cli/spellings.ts';
 import { readCommandLines } from '../../../src/app/labs/parse/command-lines.ts';
 import { findBrokenLimit, readAnswerLine } from '../../../src/app/labs/exercises/answer-lines.ts';
 import { defaultTaskLimits } from '../../../src/app/labs/exercises/task.ts';
@@ -14,10 +14,11 @@ import { MistakeList } from '../../../src/app/labs/parse/mistake.ts';
 import { readFront } from '../../../src/app/labs/parse/front-matter.ts';
 import { quoteWord } from '../../../src/lib/shell-words.ts';
 import { parseLatency } from '../../../src/model/latency.ts';
+import { replab } from '../../../src/app/main/replab.ts';
 
 async function canonical(line: string): Promise<string> {
   const read = readLine(line);
-  const asked = route(read.type === 'run' ? read.words : []);
+  const asked = route(replab, read.type === 'run' ? read.words : []);
   if (asked.kind !== 'command') return asked.kind;
   const { words } = parseWords(await commands[asked.name].load(), asked.words);
   return [asked.name, ...words].map(quoteWord).join(' ');
@@ -28,7 +29,7 @@ async function listValued(): Promise<readonly { command: string; name: string; o
   return all.flatMap((one) =>
     [...Object.entries(one.args), ...Object.entries(one.options), ...globalsOfCommand(one)]
       .filter(([, of]) => of.placeholder !== null)
-      .map(([name, of]) => ({ command: one.name, name, of })),
+      .map(([name, of]) => ({ command: spelledAs(one), name, of })),
   );
 }
 

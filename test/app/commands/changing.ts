@@ -1,5 +1,3 @@
-import type { CommandName } from '../../../src/app/commands/commands.ts';
-
 // These lists check the `effectCheck` of the commands that they name. A new command needs no entry.
 
 /** Lines that change a cluster, and the name of the event that says so. In this order. */
@@ -36,10 +34,10 @@ export const changing = [
 ] as const;
 
 /** Those that write keys answer with a place in the log: that is where what they changed is told. */
-export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas', 'sql'];
+export const writing: readonly string[] = ['put', 'del', 'incr', 'cas', 'sql'];
 
 /** Those that change no cluster, or only by the command lines that they run. */
-export const others: readonly CommandName[] = [
+export const others: readonly string[] = [
   ...([
     'ls',
     'url',
@@ -62,7 +60,7 @@ export const others: readonly CommandName[] = [
 ];
 
 /** These change a cluster too, but need another mode or much time, so they have tests of their own. */
-export const changingApart: readonly CommandName[] = [
+export const changingApart: readonly string[] = [
   'attach',
   'repair',
   'chaos',

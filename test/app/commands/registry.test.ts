@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { commandNames, commands, groups, type CommandName } from '../../../src/app/commands/commands.ts';
+import { helpContents } from '../../../src/app/main/help-contents.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { timeoutOf } from '../../../src/app/cli/global-values.ts';
 import { longestTimerMs } from '../../../src/lib/duration.ts';
 import { changing, changingApart, others, writing } from './changing.ts';
@@ -8,7 +9,7 @@ import { changing, changingApart, others, writing } from './changing.ts';
 describe.for(commandNames)('%s', (name) => {
   test('is the command its row says, in a group there is', async () => {
     expect((await commands[name].load()).name).toBe(name);
-    expect(Object.keys(groups)).toContain(commands[name].group);
+    expect(Object.keys(helpContents.groups)).toContain(commands[name].group);
   });
 
   test('says in one line what it does, and shows it', async () => {
@@ -56,10 +57,10 @@ describe.for(commandNames)('%s', (name) => {
 });
 
 test('what changes something says how to find out whether it was done', async () => {
-  const named = new Set<CommandName>([
+  const named = new Set<string>([
     ...writing,
     ...changingApart,
-    ...changing.map(([line]) => line.split(' ')[0] as CommandName),
+    ...changing.map(([line]) => line.split(' ')[0]),
   ]);
   for (const name of [...named, ...others]) {
     const { effectCheck } = await commands[name].load();
@@ -76,7 +77,7 @@ const reading: readonly string[] = ['hello', 'snapshot', 'watch', 'events'];
 
 test('any other command has an `effectCheck` if its file writes keys or asks the supervisor for a change', async () => {
   for (const name of commandNames.filter((one) => !others.includes(one))) {
-    const [path] = globSync(`src/app/commands/*/${name}.ts`);
+    const [path] = globSync(`src/app/{commands/*,*/commands}/${name}.ts`);
     const calls = readFileSync(path!, 'utf8').matchAll(/\.request\(\s*'([\w-]+)'|\bwriteKeys\(/g);
     if ([...calls].every(([, method = '']) => reading.includes(method))) continue;
     expect(await commands[name].load(), name).toHaveProperty('effectCheck');

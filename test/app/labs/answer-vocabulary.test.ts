@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandNames, commands, type CommandName } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { answerVocabulary, readAnswerLine } from '../../../src/app/labs/exercises/answer-lines.ts';
 import { replicationModes } from '../../../src/replication/modes.ts';
 
@@ -22,7 +22,7 @@ test('every command acts in an answer, only looks, or is refused', () => {
 test('every option that an answer can have exists', async () => {
   const missing: string[] = [];
   for (const [name, listed] of [...Object.entries(acting), ...Object.entries(looking)]) {
-    const { options } = await commands[name as CommandName].load();
+    const { options } = await commands[name].load();
     const unknown = listed.split(' ').filter((option) => option !== '' && !Object.hasOwn(options, option));
     missing.push(...unknown.map((option) => `${name} --${option}`));
   }

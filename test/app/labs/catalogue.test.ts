@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { labNames, ownLabs, suiteNames } from '../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../src/lib/style.ts';
-import { labAid } from '../../../src/app/labs/lab-aid.ts';
 import {
   openAsked,
   compareRefs,
@@ -24,6 +23,8 @@ import { fill, placeholdersIn } from '../../../src/app/labs/parse/placeholders.t
 import { readProgress, saveProgress } from '../../../src/app/labs/course/progress.ts';
 import { newLab, skeleton } from '../../../src/app/labs/skeleton.ts';
 import { tempDir } from '../../support/until.ts';
+import { replab } from '../../../src/app/main/replab.ts';
+import { explainInvalidLine } from '../../../src/app/cli/check-line.ts';
 
 function folder(names: readonly string[]): string {
   const dir = tempDir();
@@ -138,7 +139,7 @@ describe('the catalogue', () => {
     async ([language, text, isCommand]) => {
       const file = join(tempDir(), 'a.md');
       writeFileSync(file, `\`\`\`replab\nup\n\`\`\`\n\`\`\`${language}\n${text}\n\`\`\``);
-      const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+      const lineFault = (words: readonly string[]) => explainInvalidLine(replab, words);
       const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
       expect(faulty.map(({ error }) => error.message)).toEqual(
         isCommand ? [expect.stringContaining('only text')] : [],
@@ -149,7 +150,7 @@ describe('the catalogue', () => {
   test('the advice for typographic quotes keeps the plain ones inside them', async () => {
     const file = join(tempDir(), 'a.replab');
     writeFileSync(file, 'up\nexpect ‘last.value = "1"’');
-    const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+    const lineFault = (words: readonly string[]) => explainInvalidLine(replab, words);
     const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
     expect(faulty[0].error.message).toContain(`Did you mean expect 'last.value = "1"'?`);
   });
@@ -187,7 +188,7 @@ describe('the catalogue', () => {
       file,
       [...lines, '## Predict', 'Is it?', '- A <!-- a = -->', '- B', '', '{{ b. }}'].join('\n'),
     );
-    const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+    const lineFault = (words: readonly string[]) => explainInvalidLine(replab, words);
     const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
     const { line, also } = faulty[0].error.facts;
     expect([line, ...also.match(/(?<=^line )\d+/gm).map(Number)]).toEqual([2, 3, 5, 7, 8, 9, 13, 14, 16]);

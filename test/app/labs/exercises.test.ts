@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { commands } from '../../../src/app/commands/commands.ts';
+import { commands } from '../../../src/app/main/commands.ts';
 import { files } from '../../../src/app/cli/completes.ts';
 import { plain } from '../../../src/lib/style.ts';
 import {

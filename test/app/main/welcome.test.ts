@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { HelpLayout } from '../../../src/app/cli/help.ts';
+import type { HelpLayout } from '../../../src/app/cli/application.ts';
 import { welcomeText } from '../../../src/app/main/welcome.ts';
 import { plain } from '../../../src/lib/style.ts';
 import type { ClusterSummary } from '../../../src/cluster/state/attach.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { commandNames, commands } from '../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { viewNames } from '../../../src/app/text/view-names.ts';
 import { keyNames } from '../../../src/app/watch/app.ts';
 import { splitTypedWords } from '../../../src/app/watch/input.ts';

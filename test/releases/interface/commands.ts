@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { CommandRow } from '../../../src/app/commands/commands.ts';
+import type { CommandRow } from '../../../src/app/cli/application.ts';
 import { InterfaceRecord, kindOfText } from './record.ts';
 
 interface Listed {
@@ -55,7 +55,8 @@ export async function readCommands(checkout: string): Promise<InterfaceRecord> {
 
 /** The help names workloads, claims and conditions only in prose. Completion has them as lists. */
 async function addCompletedWords(record: InterfaceRecord, checkout: string): Promise<void> {
-  const [table] = globSync(join(checkout, 'src/**/commands/commands.ts'));
+  // Up to 73d7577c, the table of all commands is in the second place.
+  const [table] = ['src/app/main', 'src/**/commands'].flatMap((dir) => globSync(join(checkout, dir, 'commands.ts')));
   const { commands } = (await import(pathToFileURL(table!).href)) as { commands: Record<string, CommandRow> };
   const noClusters = { root: join(checkout, 'no-state'), cluster: () => null };
   for (const row of Object.values(commands)) {

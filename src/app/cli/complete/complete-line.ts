@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { hasControls } from '../../../lib/controls.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
+import type { CommandTable } from '../application.ts';
 import { complete } from './complete.ts';
 import { knownOf } from './known.ts';
 
@@ -9,6 +10,7 @@ import { knownOf } from './known.ts';
  * that name the prompt's cluster, and `root` is its state directory if that is not the user's own.
  */
 export async function completeLine(
+  commands: CommandTable,
   line: string,
   before: readonly string[],
   root?: string,
@@ -23,7 +25,7 @@ export async function completeLine(
   if (typed !== (isNew ? '' : last.text)) return [[], typed];
   try {
     const all = isNew ? [...words, ''] : words;
-    const completion = await complete(all, knownOf([...before, ...all], process.env, root));
+    const completion = await complete(commands, all, knownOf([...before, ...all], process.env, root));
     const found =
       completion.kind === 'files' ? listPaths(typed) : completion.candidates.map(({ word }) => word);
     return [found.length === 1 && !/[=/]$/.test(found[0]!) ? [`${found[0]} `] : found, typed];

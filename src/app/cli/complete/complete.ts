@@ -1,10 +1,10 @@
 import type { Arg, Command, Option } from '../command.ts';
-import { commandNames, commands, isCommandName } from '../../commands/commands.ts';
+import type { CommandTable } from '../application.ts';
 import { clusterWords, nodeWords } from '../cluster-words.ts';
 import { files, type Candidate, type Completes, type Known } from '../completes.ts';
 import { readAllTopics } from '../topics.ts';
 import { globalsOfCommand, wordsTaken } from '../global-options.ts';
-import { respellCommand } from '../../commands/line-names.ts';
+import { respellCommand } from '../line-names.ts';
 import { hasControls } from '../../../lib/controls.ts';
 
 /** The possible completions of the last word of a line. `files`: the caller completes paths itself. */
@@ -18,7 +18,11 @@ const nothing: Completion = { kind: 'words', candidates: [] };
  * Completes the last of `words`, a command line without `replab`. The last word may be empty. Loads only the command
  * that the line names, and reads only files.
  */
-export async function complete(words: readonly string[], known: Known): Promise<Completion> {
+export async function complete(
+  commands: CommandTable,
+  words: readonly string[],
+  known: Known,
+): Promise<Completion> {
   const last = words.at(-1) ?? '';
   const before = words.slice(0, -1);
   const at = commandAt(before);
@@ -26,12 +30,14 @@ export async function complete(words: readonly string[], known: Known): Promise<
   if (typed === undefined) {
     const option = before.at(-1);
     if (option !== undefined && awaitsValue(option, null)) return completeValue(option, null, last, known);
-    return last.startsWith('-') ? completeOptionName(null, [], last) : matchWords(last, commandWords());
+    return last.startsWith('-')
+      ? completeOptionName(null, [], last)
+      : matchWords(last, commandWords(commands));
   }
-  const name = respellCommand(typed);
-  if (name === 'help') return matchWords(last, at === before.length - 1 ? helpWords() : []);
-  if (!isCommandName(name)) return nothing;
-  return await completeArguments(await commands[name].load(), before.slice(at + 1), last, known);
+  const name = respellCommand(commands, typed);
+  if (name === 'help') return matchWords(last, at === before.length - 1 ? helpWords(commands) : []);
+  if (!Object.hasOwn(commands, name)) return nothing;
+  return await completeArguments(commands, await commands[name]!.load(), before.slice(at + 1), last, known);
 }
 
 /** The index of the command's name, or the number of words if the line has none yet. */
@@ -46,6 +52,7 @@ function commandAt(words: readonly string[]): number {
 }
 
 async function completeArguments(
+  commands: CommandTable,
   command: Command,
   before: readonly string[],
   last: string,
@@ -65,14 +72,14 @@ async function completeArguments(
       if (!word.includes('=') && awaitsValue(word, command)) pending = word;
     } else if (count > 0 && arg?.completes?.kind === 'command-line') {
       const inner = before.slice(word === '--' ? i + 1 : i);
-      return await complete([...inner, last], known);
+      return await complete(commands, [...inner, last], known);
     } else count += 1;
   }
   if (pending !== null) return completeValue(pending, command, last, known);
   const arg = args[Math.min(count, args.length - 1)];
   if (!literal && last.startsWith('-')) return completeOption(command, given, last, known);
   if (arg === undefined || (count >= args.length && !arg.several)) return nothing;
-  if (arg.completes?.kind === 'command-line') return await complete([last], known);
+  if (arg.completes?.kind === 'command-line') return await complete(commands, [last], known);
   const completion = completeAs(completesOf(arg), last, known, before);
   return completion.kind === 'files' ? completion : removeGiven(completion.candidates, before);
 }
@@ -165,11 +172,11 @@ function addPrefix(completion: Completion, prefix: string): Completion {
   };
 }
 
-function commandWords(): readonly Candidate[] {
-  return [...commandNames, 'help'].map((word) => ({ word }));
+function commandWords(commands: CommandTable): readonly Candidate[] {
+  return [...Object.keys(commands), 'help'].map((word) => ({ word }));
 }
 
-function helpWords(): readonly Candidate[] {
+function helpWords(commands: CommandTable): readonly Candidate[] {
   const topics = readAllTopics().map(({ name, summary }) => ({ word: name, means: summary }));
-  return [...commandNames.map((word) => ({ word })), ...topics];
+  return [...Object.keys(commands).map((word) => ({ word })), ...topics];
 }

@@ -1,4 +1,5 @@
 import { splitWords } from '../../../lib/shell-words.ts';
+import type { CommandTable } from '../application.ts';
 import { complete, type Completion } from './complete.ts';
 import { knownOf } from './known.ts';
 
@@ -10,22 +11,30 @@ import { knownOf } from './known.ts';
  * The answer is `files`, or `words` and then one candidate on each line. Except for bash, a tab and the meaning
  * follow each candidate. After an error the answer has no candidates.
  */
-export async function completeForShell([shell, ...rest]: readonly string[]): Promise<string> {
+export async function completeForShell(
+  commands: CommandTable,
+  [shell, ...rest]: readonly string[],
+): Promise<string> {
   try {
-    return shell === 'bash' ? await completeForBash(rest) : formatCompletion(await completeWords(rest), true);
+    return shell === 'bash'
+      ? await completeForBash(commands, rest)
+      : formatCompletion(await completeWords(commands, rest), true);
   } catch {
     return 'words\n';
   }
 }
 
-async function completeForBash([wordBreaks = '', line = '']: readonly string[]): Promise<string> {
+async function completeForBash(
+  commands: CommandTable,
+  [wordBreaks = '', line = '']: readonly string[],
+): Promise<string> {
   const split = splitWords(line);
   if (split.type === 'operator') return 'words\n';
   const typed = split.words.slice(1).map(({ text }) => text);
   const last = split.words.at(-1);
   const isNew = last === undefined || (split.type === 'words' && last.to < line.length);
   const words = isNew ? [...typed, ''] : typed;
-  const completion = await completeWords(words);
+  const completion = await completeWords(commands, words);
   return formatCompletion(cutStart(completion, countKept(wordBreaks, words.at(-1) ?? '')), false);
 }
 
@@ -41,8 +50,8 @@ function countKept(wordBreaks: string, word: string): number {
   return Math.max(...ends, 0);
 }
 
-async function completeWords(words: readonly string[]): Promise<Completion> {
-  return complete(words, knownOf(words, process.env));
+async function completeWords(commands: CommandTable, words: readonly string[]): Promise<Completion> {
+  return complete(commands, words, knownOf(words, process.env));
 }
 
 function cutStart(completion: Completion, length: number): Completion {

@@ -1,12 +1,10 @@
 import { createInterface } from 'node:readline/promises';
-import { completeLine } from '../complete/complete-line.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 export interface PromptOptions {
   /** The newest first. */
   readonly history: readonly string[];
-  /** `-c t1` if the shell was started with it: completion needs it. */
-  readonly before: readonly string[];
+  complete(line: string): Promise<[string[], string]>;
   /** Called with a function that closes the prompt, while a line is typed. */
   onOpen(close: () => void): void;
 }
@@ -20,7 +18,7 @@ export type PromptedLine =
  * Reads lines at the terminal. The prompt owns the terminal only while a line is typed. In between the command owns
  * it, so that Ctrl-C is a signal and a screen can use the terminal.
  */
-export function createPrompt({ history, before, onOpen }: PromptOptions) {
+export function createPrompt({ history, complete, onOpen }: PromptOptions) {
   const waiting: string[] = [];
   /** The start of the next line, typed before its prompt appeared. */
   let begun = '';
@@ -41,7 +39,7 @@ export function createPrompt({ history, before, onOpen }: PromptOptions) {
         terminal: true,
         history: [...history],
         historySize: 1000,
-        completer: (line: string) => completeLine(line, before),
+        completer: complete,
       });
       onOpen(() => readline.close());
       readline.on('SIGINT', () => {

@@ -5,7 +5,8 @@ import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/error
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';
 import { isOnFullDisk } from '../../../cluster/os/full-disk.ts';
-import { verdictOfExit } from '../../labs/verdict.ts';
+import { verdictOfExit } from '../obstacle.ts';
+import { completeLine } from '../complete/complete-line.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';
 import { type Output, printError } from '../output.ts';
@@ -40,7 +41,7 @@ async function runInteractive({ prompt: name }: ShellResult, options: ShellOptio
   let close = (): void => {};
   const prompt = createPrompt({
     history: history.lines,
-    before: cluster === undefined ? [] : ['-c', cluster],
+    complete: (line) => completeLine(host.app.commands, line, cluster === undefined ? [] : ['-c', cluster]),
     onOpen: (give) => (close = give),
   });
   let ended: number | null = null;

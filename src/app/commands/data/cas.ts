@@ -8,9 +8,11 @@ import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.t
 import { checkWord, keyArg } from '../shared/values.ts';
 import { flag, mayBeEmpty, several } from '../../cli/params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { runs } from '../../cli/abilities.ts';
 
 export const casCommand = defineCommand({
   name: 'cas',
+  needs: runs('cas'),
   summary: 'compare and set a key; exit with 8 if it has another value',
   args: {
     key: keyArg,

@@ -6,11 +6,13 @@ import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.t
 import { mayBeEmpty, several, requiredChoice } from '../../cli/params.ts';
 import { checkWord, keyArg } from '../shared/values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { runs } from '../../cli/abilities.ts';
 
 const verbs = Object.keys(editVerbs) as readonly ValueEdit['verb'][];
 
 export const editCommand = defineCommand({
   name: 'edit',
+  needs: runs('edit'),
   summary: 'edit a CRDT set, map or text, so that concurrent edits merge',
   notes: [
     `For multi-leader clusters. The first edit gives the key its type:\n${Object.entries(editVerbs)

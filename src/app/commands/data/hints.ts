@@ -10,9 +10,11 @@ import { defineCommand } from '../../cli/command.ts';
 import { flag } from '../../cli/params.ts';
 import { quoted } from '../../text/quoted.ts';
 import { table } from '../../text/table.ts';
+import { runs } from '../../cli/abilities.ts';
 
 export const hintsCommand = defineCommand({
   name: 'hints',
+  needs: runs('hints'),
   summary: 'show the writes that are waiting for hinted handoff',
   notes: [
     'For leaderless clusters with `sloppy=on`. A node has one hint for each key and replica. It delivers the hint when that replica is reachable again, and drops it after `hint-ttl`. After that, only read repair or `replab repair` can deliver the write.',

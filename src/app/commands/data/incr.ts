@@ -4,6 +4,7 @@ import { defineCommand, type Arg } from '../../cli/command.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { keyArg } from '../shared/values.ts';
 import { UsageError } from '../../cli/params.ts';
+import { runs } from '../../cli/abilities.ts';
 
 const by: Arg<string> = {
   placeholder: 'BY',
@@ -18,6 +19,7 @@ const by: Arg<string> = {
 
 export const incrCommand = defineCommand({
   name: 'incr',
+  needs: runs('incr'),
   summary: 'increment an integer key; a missing key counts as 0',
   notes: [
     'The command is not idempotent: after exit code 9 (outcome unknown), read the key before you retry.',

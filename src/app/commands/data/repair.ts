@@ -10,12 +10,14 @@ import { severalNodes } from '../../cli/params.ts';
 import { table } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
+import { hasSetting } from '../../cli/abilities.ts';
 
 /** A repair of many keys may take long. A peer that stays silent ends it much earlier. */
 const longestRepairMs = 3_600_000;
 
 export const repairCommand = defineCommand({
   name: 'repair',
+  needs: hasSetting('anti-entropy'),
   summary: 'run anti-entropy: compare replicas and copy missing data',
   notes: [
     'For leaderless clusters. Each named node exchanges keys with all other running nodes, in both directions. Two nodes compare one hash first, then those of partitions, buckets and keys, and only where the level above differs. Network faults affect this traffic.',

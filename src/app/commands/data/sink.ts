@@ -11,12 +11,14 @@ import { shardOption } from '../shared/shards.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';
 import { copyChanges } from './sink/copy-changes.ts';
 import { withoutPassword } from '../../../lib/url-password.ts';
+import { hasOneLog } from '../../cli/abilities.ts';
 
 /** A long log takes long. Each single answer of the store still has the time of `--timeout`. */
 const longestRunMs = 3_600_000;
 
 export const sinkCommand = defineCommand({
   name: 'sink',
+  needs: hasOneLog,
   summary: 'stream changes (CDC) to JSON files, Redis or PostgreSQL',
   notes: [
     'Each row becomes a JSON document. Its collection is the table, and its id is the primary key. Keys are rows of the table kv. A row without a primary key gets its rowid as its id, such as @7, or under `--publish` a hash of its values. The cluster needs `--log trigger` or `--log logical`.',

@@ -45,6 +45,7 @@ import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts
 import { engines } from '../../../engines/engines.ts';
 import { isBrief } from '../../../lib/style.ts';
 import { snapshotToSelect } from '../../../cluster/client/selectors.ts';
+import { runs } from '../../cli/abilities.ts';
 
 const schema = 'replab.sql/1';
 
@@ -71,6 +72,7 @@ const hasSql = inAnyMode(({ descriptor }) => descriptor.accepted.operations.incl
 
 export const sqlCommand = defineCommand({
   name: 'sql',
+  needs: runs('sql'),
   summary: 'run SQL statements as one transaction',
   notes: [
     'The cluster must be in single-leader mode. Read-only statements can run on any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL. `replab help sql-tables` lists the limits of SQL on the built-in nodes.',

@@ -2,9 +2,11 @@ import { defineCommand } from '../../cli/command.ts';
 import { flag, nodeOption } from '../../cli/params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
+import { hasFollowers } from '../../cli/abilities.ts';
 
 export const failoverCommand = defineCommand({
   name: 'failover',
+  needs: hasFollowers,
   summary: 'force a failover; unreplicated writes are lost',
   notes: [
     'The followers stop replicating from the old leader, and the one with the longest log becomes the leader. `replab lost` lists the acknowledged writes that were lost. `replab switchover` changes the leader without data loss.',

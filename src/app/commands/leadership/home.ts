@@ -30,9 +30,11 @@ import { changeList } from '../shared/change-list.ts';
 import { regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
+import { hasSetting } from '../../cli/abilities.ts';
 
 export const homeCommand = defineCommand({
   name: 'home',
+  needs: hasSetting('homes'),
   summary: "show or move the home region, which accepts a key's writes",
   notes: [
     "For multi-leader clusters with `avoid=home`. Only a key's home region accepts its writes, so they cannot conflict. replab's commands route each write there, and a Redis client gets an error with the home's address. Reads still go to the nearest node.",

@@ -2,9 +2,11 @@ import { defineCommand } from '../../cli/command.ts';
 import { flag, nodeArg } from '../../cli/params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
+import { hasFollowers } from '../../cli/abilities.ts';
 
 export const promoteCommand = defineCommand({
   name: 'promote',
+  needs: hasFollowers,
   summary: 'promote a node to leader in a new epoch',
   notes: [
     'If the old leader is reachable, it hands over: it blocks new writes until the node has received the rest of its log. No acknowledged write is lost, and clients wait a few milliseconds. On a real engine, your own clients may get errors instead. If the node does not receive everything, or a fault cuts its link to the old leader in either direction, the old leader stays the leader.',

@@ -2,9 +2,11 @@ import { defineCommand } from '../../cli/command.ts';
 import { optionalNode } from '../../cli/params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
+import { hasFollowers } from '../../cli/abilities.ts';
 
 export const switchoverCommand = defineCommand({
   name: 'switchover',
+  needs: hasFollowers,
   summary: 'hand leadership over to a follower without losing writes',
   notes: [
     'The leader accepts no new writes until the follower has caught up. On the built-in nodes, clients wait a few milliseconds.',

@@ -10,9 +10,11 @@ import { fixed } from '../../cli/completes.ts';
 import { withCompletion, optional } from '../../cli/params.ts';
 import { table, type TableCell } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';
+import { hasSetting } from '../../cli/abilities.ts';
 
 export const topologyCommand = defineCommand({
   name: 'topology',
+  needs: hasSetting('topology'),
   summary: 'show or change the replication topology between leaders',
   notes: [
     `For multi-leader clusters. The topologies:\n${Object.entries(topologyKinds)

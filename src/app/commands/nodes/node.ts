@@ -36,6 +36,7 @@ import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/clie
 
 export const nodeCommand = defineCommand({
   name: 'node',
+  needs: ({ leaderPer }) => leaderPer !== 'region',
   summary: 'add a node to a running cluster, or remove one permanently',
   notes: [
     '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact log position, and then the entries after that position. Writes continue meanwhile. The node counts towards `sync` and majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node still joins.',

@@ -1,8 +1,10 @@
 import { defineCommand } from '../../cli/command.ts';
 import { regionArgs, switchRegion } from './switch-region.ts';
+import { hasSetting } from '../../cli/abilities.ts';
 
 export const offlineCommand = defineCommand({
   name: 'offline',
+  needs: hasSetting('offline'),
   summary: 'disconnect a leader from the others; it still accepts writes',
   notes: [
     'For multi-leader clusters. The whole region of the node goes offline: its clients and its followers still reach its leader. This is a setting and not a fault, so it survives restarts, and `heal` does not undo it.',

@@ -6,9 +6,11 @@ import { nodeArg } from '../../cli/params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../../text/event-number.ts';
+import { runs } from '../../cli/abilities.ts';
 
 export const skipCommand = defineCommand({
   name: 'skip',
+  needs: runs('sql'),
   summary: 'skip the log entry that halted replication on a follower',
   notes: [
     "The follower skips the whole entry, so its data can diverge from the leader's. It may halt again at a later entry. To rebuild the follower instead: `replab kill NODE --wipe`, then `replab start NODE`.",

@@ -11,6 +11,7 @@ import { severalNodes } from '../../cli/params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { table } from '../../text/table.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
+import { runs } from '../../cli/abilities.ts';
 
 /** A text says why the node has made no checkpoint. */
 type NodeFile = readonly [NodeId, Checkpoint | string];
@@ -23,6 +24,7 @@ interface Verdict {
 
 export const checkpointCommand = defineCommand({
   name: 'checkpoint',
+  needs: runs('sql'),
   summary: "checkpoint each node's SQLite WAL, and compare the database files",
   notes: [
     'Under `--log wal`, nodes at the same position have byte-identical files. Run `replab wait caught-up` first. With other log formats the files need not be equal, so replab does not compare them. With several shards, the command uses the first one, which has the tables.',

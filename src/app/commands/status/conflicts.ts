@@ -27,11 +27,13 @@ import { isBrief, type Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../../text/table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
+import { hasSetting } from '../../cli/abilities.ts';
 
 const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
 
 export const conflictsCommand = defineCommand({
   name: 'conflicts',
+  needs: hasSetting('conflict'),
   summary: 'list write conflicts between leaders, and how each was resolved',
   notes: [
     `For multi-leader clusters. Two writes of a key conflict if neither leader had seen the other write; version vectors detect this, without clocks. A leader finds the conflict when the second write arrives, if it still has the first. So two writes are not listed if each was replaced or deleted before they met. \`up --conflict\` determines what reads return:\n${Object.entries(

@@ -14,6 +14,7 @@ import { sumUpLog } from './log/totals.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
+import { hasOneLog } from '../../cli/abilities.ts';
 
 const shownAtFirst = 20;
 
@@ -37,6 +38,7 @@ type LogOptions = ValuesOf<typeof logOptions>;
 
 export const logCommand = defineCommand({
   name: 'log',
+  needs: hasOneLog,
   summary: "print a node's replication log in readable form",
   notes: [
     `Without --after, the command prints the newest ${shownAtFirst} entries. A position such as 1@n1/12 consists of the epoch, 1@n1 (its number and its leader), and the index in the log, 12. In 3@n1.2/5, n1 has its second disk: \`reset\` and \`kill --wipe\` replace a disk.`,

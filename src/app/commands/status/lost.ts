@@ -13,6 +13,7 @@ import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts'
 import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { describeBody } from '../shared/entry-line.ts';
 import { findPresentDrops } from './lost/drops.ts';
+import { hasOneLog } from '../../cli/abilities.ts';
 
 async function refuseWithoutLog(cluster: ClusterConnection): Promise<ReplabError> {
   const { name, kind } = cluster;
@@ -26,6 +27,7 @@ async function refuseWithoutLog(cluster: ClusterConnection): Promise<ReplabError
 
 export const lostCommand = defineCommand({
   name: 'lost',
+  needs: hasOneLog,
   summary: 'list acknowledged writes that were lost; exit with 1 if there are any',
   notes: [
     'On the built-in nodes, replab reads the disks of all nodes, including dead and partitioned ones, and the histories of its own clients. So it finds the writes of any Redis client. CLIENT is the user (`--as`), `manual` for other single commands, or a load and its process (`l1/3`); a plain Redis client has no name.',

@@ -1,16 +1,15 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import {
-  defineCommand,
-  labActions,
-  type LabAction,
-  type LabAsked,
-  type ValuesOf,
-} from '../../cli/command.ts';
+import { defineCommand, type ValuesOf } from '../../cli/command.ts';
+import { labActions, type LabAction, type LabAsked } from '../asked.ts';
 import { labWords, labNames, ownLabs } from '../../commands/shared/lab-names.ts';
 import { files, fixed, listOf } from '../../cli/completes.ts';
 import { parseClusterEngine } from '../../commands/shared/nearest-cluster.ts';
 import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { matchExtension } from '../../../cluster/user-files/read.ts';
+import { lowerAscii } from '../../../lib/spelling.ts';
+import { engineSpelling, type Spelling } from '../../cli/spellings.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import {
   withCompletion,
@@ -26,16 +25,26 @@ import {
   UsageError,
 } from '../../cli/params.ts';
 
+const engineList: Spelling = (typed, slot) =>
+  typed.replaceAll(/[^,]+/g, (one) => engineSpelling(one.trim(), slot));
+
+/** `Split_Brain` is the lab split-brain. A file keeps its name. */
+const labName: Spelling = (typed, { before: [action] }) => {
+  const isFile =
+    action === 'grade' || action === 'new' || /[./]/.test(typed) || existsSync(matchExtension(`${typed}.md`));
+  return isFile ? typed : lowerAscii(typed).replaceAll(/[_ ]/g, '-');
+};
+
 const labOptions = {
   dir: withCompletion(files, text('DIR', 'use the labs in this directory')),
-  engine: withCompletion(
-    listOf(...engineNames),
-    text(
+  engine: withCompletion(listOf(...engineNames), {
+    ...text(
       'NAMES',
       `${engineNames.join(', ')}, or NAME@VERSION; \`run\` accepts a comma-separated list`,
       parseEngines,
     ),
-  ),
+    spelling: engineList,
+  }),
   coverage: flag("list: map the replication chapter's topics to labs"),
   tour: flag('status, next, list: only the tour, which takes about an hour'),
   all: flag('run: run all labs; list: list all labs, even if they do not fit the terminal'),
@@ -119,10 +128,10 @@ export const labCommand = defineCommand({
       ...optional('ACTION', labActions.join(', ')),
       parse: ([word = 'status']: readonly string[]) => actionOf(word),
     }),
-    names: withCompletion(
-      labWords,
-      several('NAME', 'lab names, numbers, files or folders; for grade, the submitted files', false),
-    ),
+    names: withCompletion(labWords, {
+      ...several('NAME', 'lab names, numbers, files or folders; for grade, the submitted files', false),
+      spelling: labName,
+    }),
   },
   options: labOptions,
   mainOptions: ['tour', 'engine', 'all', 'dir', 'ci', 'report'],
@@ -154,10 +163,12 @@ export const labCommand = defineCommand({
   ofOthers: true,
   goesOn: 'The cluster of a lab ends with it. Finished labs stay done.',
   unwindMs: 20_000,
-  run(context, { args: { action, names }, options }) {
+  async run(context, { args: { action, names }, options }) {
     const asked = askForLabs(action, names, options);
     checkAsked(asked, options);
-    return Promise.resolve({ kind: 'lab', context, asked });
+    // The help and the completion load this file too, and need none of the code that runs a lab.
+    const { runAsked } = await import('./run-asked.ts');
+    return await runAsked(asked, context);
   },
 });
 

@@ -14,6 +14,7 @@ import { choice, flag, text, withCompletion } from '../../cli/params.ts';
 import { files, fixed } from '../../cli/completes.ts';
 import { findModeMisfit, parseEngineWord } from '../../commands/shared/engine-option.ts';
 import { ownLabs } from '../../commands/shared/lab-names.ts';
+import { engineSpelling } from '../../cli/spellings.ts';
 import { askForLabs, defaultLabOptions } from './lab.ts';
 
 export const smokeCommand = defineCommand({
@@ -28,10 +29,10 @@ export const smokeCommand = defineCommand({
   args: {},
   options: {
     mode: choice('MODE', `test only this mode: ${modeNames.join(', ')}`, modeNames),
-    engine: withCompletion(
-      fixed(...engineWords),
-      text('NAME', `${engineWords.join(', ')}; NAME@VERSION chooses a version`, parseEngineWord),
-    ),
+    engine: withCompletion(fixed(...engineWords), {
+      ...text('NAME', `${engineWords.join(', ')}; NAME@VERSION chooses a version`, parseEngineWord),
+      spelling: engineSpelling,
+    }),
     junit: withCompletion(files, text('FILE', 'also write the result to this file, as JUnit XML')),
     keep: flag("keep the events and the nodes' logs, and print where they are"),
   },
@@ -49,7 +50,8 @@ export const smokeCommand = defineCommand({
     const modes = await chooseModes(engine, mode);
     const scripts = modes.map((one) => join(ownLabs(), 'smoke', `${one}.replab`));
     const asked = askForLabs('run', scripts, { ...defaultLabOptions(), ci: true, engine, junit, keep });
-    return { kind: 'lab', context, asked: { ...asked, keepsFailures: false } };
+    const { runAsked } = await import('./run-asked.ts');
+    return await runAsked({ ...asked, keepsFailures: false }, context);
   },
 });
 

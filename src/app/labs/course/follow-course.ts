@@ -1,45 +1,21 @@
+/** Leads a reader at a terminal through one lab and its tasks, and then through the next labs for as long as the reader goes on. */
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import type { CommandResult, LabAsked, LabRequest } from '../../cli/command.ts';
-import type { TaskScreen } from '../aid.ts';
-import { isLabFolder, openEach, openLab } from '../catalogue.ts';
+import type { CommandResult, Context } from '../../cli/command.ts';
+import { canOpenScreen } from '../../cli/screen-io.ts';
+import type { LabAid } from '../aid.ts';
+import type { LabAsked } from '../asked.ts';
+import { openEach, openLab } from '../catalogue.ts';
 import { requireLabOn } from '../choose-engines.ts';
 import { listQuestions } from '../exercises/questions.ts';
 import { blocksOf } from '../lab.ts';
 import { openLabTasks, runLabAction } from '../labs.ts';
-import { findCoursePosition, findDoneLabs, findStanding } from './standing.ts';
+import { runLabOnScreen, type LabShown } from '../screens/lab-on-screen.ts';
 import { areOnlyTasksLeft, saveTourChoice } from './progress.ts';
-import type { Host } from '../../cli/host.ts';
-import { labAid } from '../lab-aid.ts';
-import type { Output } from '../../cli/output.ts';
-import { isForReader } from '../screens/show-lab.ts';
+import { findCoursePosition, findDoneLabs, findStanding } from './standing.ts';
 
-interface LabOutlets {
-  readonly output: Output;
-  readonly signal: AbortSignal;
-  readonly showLab: Host['showLab'];
-  readonly showTasks: TaskScreen | null;
-  print(result: CommandResult): Promise<number>;
-}
-
-/**
- * Runs `replab lab`, on a screen if it can, and then the next labs for as long as the reader goes on. Returns the first exit
- * code that is not 0.
- */
-export async function followCourse({ context, asked }: LabRequest, outlets: LabOutlets): Promise<number> {
-  const { output, signal, showLab } = outlets;
-  const { root } = context;
-  const plainAid = labAid(context.signal, output);
-  const showTasks = output.json || !plainAid.isInteractive ? null : outlets.showTasks;
-  const aid = { ...plainAid, showTasks };
-  const printLines = async (one: LabAsked): Promise<number> =>
-    await outlets.print(await runLabAction(one, context, aid));
-  if (output.json || showLab === undefined || !aid.isInteractive) return await printLines(asked);
-  if (isForReader(asked) && isLabFolder(asked.dir, asked.names[0]!)) return await printLines(asked);
-  if (asked.engines.length > 1)
-    return await outlets.print(
-      await runLabAction(asked, context, { ...aid, asksQuestions: isForReader(asked) }),
-    );
-
+/** For `lab next`, and for `lab run` with one lab. The result has the first exit code that is not 0. */
+export async function followCourse(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
+  const { root, signal } = context;
   if (asked.action === 'next') saveTourChoice(root, asked.tour);
   // An engine and a report belong to the lab that the user has named.
   const askFor = (next: { readonly name: string } | null): LabAsked | null =>
@@ -47,39 +23,49 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
       ? null
       : { ...asked, action: 'run', names: [next.name], dir: null, engines: [], report: [] };
   let current = asked.action === 'next' ? askFor(findStanding(root, asked.tour).next) : asked;
-  if (current === null) return await printLines(asked);
+  if (current === null) return await runLabAction(asked, context, aid);
+
   let exit: number = exitCodes.ok;
   while (current !== null) {
-    const wishes = { afterScreen: false, afterTasks: false };
     const name = current.names[0]!;
     const opensTasks =
       current === asked
-        ? isForReader(asked) && asked.report.length === 0 && hasOnlyTasks(asked.dir, name)
+        ? asked.report.length === 0 && hasOnlyTasks(asked.dir, name)
         : hasOnlyTasks(null, name) || areOnlyTasksLeft(root, openLab(null, name));
     if (!opensTasks) {
-      const request = { kind: 'lab', context, asked: current } as const;
-      const shown = await showLab(request, output, signal, () => (wishes.afterScreen = true));
-      if (shown === null && current === asked) return await printLines(asked);
-      // Without a screen, as under a screen reader, the course goes on in lines, up to the end of this lab's tasks.
-      const ended = shown ?? (await printLines({ ...current, action: 'step' }));
-      if (shown === null)
-        wishes.afterScreen = findDoneLabs(root).has(name) && openLab(null, name).tasks.length > 0;
-      exit ||= ended;
-      if (!wishes.afterScreen) break;
+      const onScreen = canOpenScreen(context) ? await runLabOnScreen(current, context, aid) : null;
+      if (onScreen === null && current === asked) return await runLabAction(asked, context, aid);
+      const shown = onScreen ?? (await stepInLines(current, context, aid));
+      exit ||= shown.exit;
+      if (!shown.isGoingOn) break;
     }
+
     const lab = requireLabOn(openLab(current.dir, name), current.engines[0]);
     if (lab.tasks.length > 0) {
-      const onGoOn = (): void => void (wishes.afterTasks = true);
-      const ended = await outlets.print(
-        await openLabTasks(current, context, { aid, isTour: asked.tour, onGoOn }),
-      );
-      exit ||= ended;
-      if (!wishes.afterTasks) break;
+      const shown = await askTasks(current, context, aid);
+      exit ||= shown.exit;
+      if (!shown.isGoingOn) break;
     }
+
     signal.throwIfAborted();
     current = askFor(findCoursePosition(root, lab, asked.tour)?.next ?? null);
   }
-  return exit;
+  return { kind: 'shown', exit };
+}
+
+/** Without a screen, as under a screen reader, the course goes on in lines, up to the end of this lab's tasks. */
+async function stepInLines(asked: LabAsked, context: Context, aid: LabAid): Promise<LabShown> {
+  const name = asked.names[0]!;
+  const exit = await context.terminal.print(await runLabAction({ ...asked, action: 'step' }, context, aid));
+  return { exit, isGoingOn: findDoneLabs(context.root).has(name) && openLab(null, name).tasks.length > 0 };
+}
+
+async function askTasks(asked: LabAsked, context: Context, aid: LabAid): Promise<LabShown> {
+  let isGoingOn = false;
+  const onGoOn = (): void => void (isGoingOn = true);
+  const tasks = await openLabTasks(asked, context, { aid, isTour: asked.tour, onGoOn });
+  const exit = await context.terminal.print(tasks);
+  return { exit, isGoingOn };
 }
 
 /** False for a file with mistakes. The run reports them, together with those of the command lines. */

@@ -1,4 +1,5 @@
-import type { DocumentResult, LabAsked } from '../../cli/command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
+import type { LabAsked } from '../asked.ts';
 import { count } from '../../../lib/text.ts';
 import { ownLabs } from '../../commands/shared/lab-names.ts';
 import type { Style } from '../../../lib/style.ts';

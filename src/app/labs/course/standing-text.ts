@@ -1,7 +1,8 @@
 import { advise } from '../../../lib/advice.ts';
 import { fold } from '../../../lib/fold.ts';
 import { capitalize, count } from '../../../lib/text.ts';
-import type { DocumentResult, LabAsked, StreamItem } from '../../cli/command.ts';
+import type { DocumentResult, StreamItem } from '../../cli/command.ts';
+import type { LabAsked } from '../asked.ts';
 import type { Style } from '../../../lib/style.ts';
 import type { LabAid } from '../aid.ts';
 import { openLab } from '../catalogue.ts';

@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { count } from '../../../lib/text.ts';
-import type { DocumentResult, LabAsked } from '../../cli/command.ts';
+import type { DocumentResult } from '../../cli/command.ts';
+import type { LabAsked } from '../asked.ts';
 import { labNames, ownLabs } from '../../commands/shared/lab-names.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { LabAid } from '../aid.ts';

@@ -2,7 +2,7 @@ import { faultKinds } from '../../../faults/faults.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
-import { commandNames } from '../../commands/commands.ts';
+import { clusterCommands } from '../../commands/commands.ts';
 import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
 import { MistakeList } from './mistake.ts';
@@ -64,7 +64,8 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
 /** A block without a language counts as commands, but may be a sample of output. */
 function adviseOnOutput({ source }: Lab, { line, words }: CommandLine): string {
   const lineAbove = source.split('\n')[line - 2] ?? '';
-  const isOutput = lineAbove.trim() === '```' && !commandNames.some((name) => name === words[0]);
+  const isOutput =
+    lineAbove.trim() === '```' && !Object.hasOwn(clusterCommands, words[0]!) && lineRefusal(words) === null;
   return isOutput ? ' If this block only shows output, begin it with ` ```text `.' : '';
 }
 

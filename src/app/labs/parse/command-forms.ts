@@ -7,7 +7,7 @@
  *     `wait caught-up` blocks until …        explains a command, and mentions no check
  */
 import { conditions } from '../../../modes/conditions.ts';
-import { commandNames } from '../../commands/commands.ts';
+import { clusterCommands } from '../../commands/commands.ts';
 import { lineRefusal } from './line-refusal.ts';
 
 /** All that may stand before the name of a command: `$ `, `c1> `, `! `, `npx replab `, `bin/replab -c db `. */
@@ -78,7 +78,7 @@ export function readCommand(line: string): string | null {
   for (const prefix of [promptPrefix, programPrefix]) {
     const command = line.replace(prefix, '');
     const words = command.toLowerCase().split(/\s+/);
-    if (commandNames.some((name) => name === words[0]) && lineRefusal(words) === null) return command;
+    if (Object.hasOwn(clusterCommands, words[0]!) && lineRefusal(words) === null) return command;
   }
   return null;
 }

@@ -1,11 +1,13 @@
-import { isProgramCommand } from '../../commands/shared/program-commands.ts';
+import { findSpelled } from '../../../lib/spelling.ts';
+import { isProgramCommand, programCommands } from '../../commands/shared/program-commands.ts';
 
 /** Commands that a lab cannot run: it has a cluster already, and the others wait for keys or print only text. */
 const refusedCommands = ['lab', 'smoke', 'shell', 'watch', 'completion', 'help'];
 
 /** Says why a lab cannot run a valid command line; null if it can. */
 export function lineRefusal(words: readonly string[]): string | null {
-  const [name = ''] = words;
+  const [typed = ''] = words;
+  const name = findSpelled(typed, [...refusedCommands, ...programCommands]) ?? typed;
   if (name === 'expect-exit') return lineRefusal(innerOf(words));
   if (name === 'up' && words.includes('--foreground'))
     return '`up --foreground` never ends; `up` alone ends with the lab.';

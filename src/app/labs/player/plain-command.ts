@@ -1,6 +1,6 @@
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
-import type { CommandName } from '../../commands/commands.ts';
+import { clusterCommands } from '../../commands/commands.ts';
 import type { CommandLine } from '../lab.ts';
 import type { LabStep } from '../run/lab-run.ts';
 
@@ -13,17 +13,6 @@ interface AnswerFacts {
   readonly seen?: number;
   readonly document?: AnswerFacts | null;
 }
-
-/** A reader runs these commands to read their output. */
-const reporting = new Set<string>([
-  ...(['chaos', 'check', 'checkpoint', 'conflicts', 'diff', 'events', 'faults', 'hints', 'load'] as const),
-  ...(['log', 'logs', 'lost', 'pbs', 'ring', 'sim', 'sql', 'status'] as const),
-] satisfies CommandName[]);
-/** Their output repeats the command line or the picture. */
-const silent = new Set<string>([
-  ...(['up', 'down', 'reset', 'set', 'cut', 'isolate', 'partition'] as const),
-  ...(['link', 'lag', 'trap', 'skew', 'limit', 'kill', 'stop', 'start', 'pause', 'resume'] as const),
-] satisfies CommandName[]);
 
 /** These options make a load reliable as a test, and teach nothing. */
 const loadSafeguards = ['--min', '--settle', '--within'];
@@ -41,7 +30,10 @@ export function nameOfCommand({ words }: Words): string {
 
 export function isReporting(command: Words): boolean {
   const name = nameOfCommand(command);
-  return reporting.has(name) || (['sink', 'token'].includes(name) && command.words.includes('show'));
+  return (
+    clusterCommands[name]?.inLab === 'report' ||
+    (['sink', 'token'].includes(name) && command.words.includes('show'))
+  );
 }
 
 /** A node refused the command, or a read had to move on to another node. */
@@ -78,7 +70,7 @@ export interface PlainAnswer {
  */
 export function readPlainAnswer(command: Words, step: StepOutput, wanted?: readonly string[]): PlainAnswer {
   const brief = listBriefLines(step);
-  const usual = hasError(step) || !silent.has(nameOfCommand(command)) ? brief : [];
+  const usual = hasError(step) || clusterCommands[nameOfCommand(command)]?.inLab !== 'silent' ? brief : [];
   if (wanted === undefined) return { lines: usual, omitted: 0 };
   if (wanted.length === 0) return { lines: [], omitted: usual.length };
 

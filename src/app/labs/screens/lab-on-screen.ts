@@ -1,7 +1,10 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
-import type { LabRequest } from '../../cli/command.ts';
+import type { Context } from '../../cli/command.ts';
+import { prepareScreen } from '../../cli/screen-io.ts';
+import type { LabAid } from '../aid.ts';
+import type { LabAsked } from '../asked.ts';
 import { wordFor } from '../catalogue.ts';
 import type { LabPlayer } from '../player/lab-player.ts';
 import { blocksOf, labelOfLab, type Lab } from '../lab.ts';
@@ -13,20 +16,27 @@ import { findCoursePosition, findDoneLabs, type CoursePosition } from '../course
 import { noProgress, readProgress, saveProgress, type LabProgress } from '../course/progress.ts';
 import { saidWithBusy } from '../run/step-output.ts';
 import { exitOf } from '../verdict.ts';
-import { openLabScreen } from './lab/screen.ts';
 import { wantsMotion } from '../../watch/slow-motion.ts';
-import { completeLine } from '../../cli/complete/complete-line.ts';
-import { labAid } from '../lab-aid.ts';
-import { wantsColour } from '../../cli/output.ts';
-import type { ShowOptions } from '../../watch/commands/show.ts';
+
+/** How a lab on a screen has ended. */
+export interface LabShown {
+  readonly exit: number;
+  /** The reader has asked for what comes next. */
+  readonly isGoingOn: boolean;
+}
 
 /** Shows a lab, and then prints how it ended. Null for a lab that has only tasks, and so no commands for the screen. */
 export async function runLabOnScreen(
-  { context, asked }: LabRequest,
-  { output, signal, onOpen, onGoOn }: ShowOptions,
-): Promise<number | null> {
-  const { stdin, stdout, env } = process;
-  const aid = labAid(signal, output);
+  asked: LabAsked,
+  context: Context,
+  aid: LabAid,
+): Promise<LabShown | null> {
+  const {
+    signal,
+    terminal: { output },
+  } = context;
+  const io = prepareScreen(context);
+  const { openLabScreen } = await import('./lab/screen.ts');
   const report = await openLabReport(asked.report, context, asked.scene);
   const player = await openLabPlayer(asked, context, aid, report);
   const { lab } = player;
@@ -38,15 +48,10 @@ export async function runLabOnScreen(
   let isGoingOn = false;
   try {
     const ending = await openLabScreen(player, progress, {
-      stdin,
-      stdout,
-      colour: wantsColour(stdout, env),
-      hasMotion: wantsMotion(env),
+      ...io,
+      hasMotion: wantsMotion(process.env),
       called: aid.calledElsewhere,
       position,
-      complete: completeLine,
-      signal,
-      onOpen,
       openPage: async (chosen) => (pageNote = await openPageOfPlayer(player, chosen, context)),
       onEnd(reached, chosen) {
         [progress, predictions] = [reached, chosen];
@@ -57,7 +62,7 @@ export async function runLabOnScreen(
   } catch (error) {
     // The lines below say how to continue, which the general advice after Ctrl-C does not.
     if (signal.aborted || !(error instanceof ReplabError) || error.code !== 'interrupted') throw error;
-    return exitCodes.interrupted;
+    return { exit: exitCodes.interrupted, isGoingOn: false };
   } finally {
     const { dir, left } = await player.close(predictions);
     const said = [
@@ -70,8 +75,7 @@ export async function runLabOnScreen(
     ].filter((line) => typeof line === 'string');
     if (!output.quiet) output.err(`${output.style.dim(said.join('\n'))}\n`);
   }
-  if (isGoingOn) onGoOn?.();
-  return player.verdict === 'interrupted' ? exitCodes.ok : exitOf[player.verdict];
+  return { exit: player.verdict === 'interrupted' ? exitCodes.ok : exitOf[player.verdict], isGoingOn };
 }
 
 function findPositionOnceDone(root: string, lab: Lab, isTour: boolean): CoursePosition | null {

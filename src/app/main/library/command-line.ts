@@ -1,4 +1,4 @@
-import { execute } from '../../cli/execute.ts';
+import { replab, runReplab } from '../replab.ts';
 import type { Host } from '../../cli/host.ts';
 import { route } from '../../cli/route.ts';
 import { errorFromWire, ReplabError } from '../../../cluster/control/errors/errors.ts';
@@ -39,7 +39,7 @@ export function startCommandLine(words: readonly string[], { cluster, signal, on
   const interrupts: Host['interrupts'] = { onFirst: () => {} };
   const interrupt = (): void => interrupts.onFirst(new ReplabError('interrupted'));
   signal?.addEventListener('abort', interrupt, { once: true });
-  const exit = execute(words, {
+  const exit = runReplab(words, {
     out(text) {
       const lines = (rest + text).split('\n');
       rest = lines.pop()!;
@@ -54,7 +54,7 @@ export function startCommandLine(words: readonly string[], { cluster, signal, on
     stdin: () => Promise.resolve(Buffer.alloc(0)),
     progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
     warn: (sentence) => process.emitWarning(sentence, 'ReplabWarning'),
-    show: null,
+    onScreenOpen: null,
     shell: null,
     inherited: { cluster, json: '', quiet: '' },
     onDocument: (told) => (document = told),
@@ -71,7 +71,7 @@ export function startCommandLine(words: readonly string[], { cluster, signal, on
 
 /** Runs a command line to its end. Throws ReplabError if its document is an error. */
 export async function run(words: readonly string[], asked: Asked): Promise<Ran> {
-  if (route(words).kind !== 'command')
+  if (route(replab, words).kind !== 'command')
     throw new ReplabError('usage', {
       message: 'This command line only prints help. Expected a command with a result.',
     });

@@ -1,59 +1,47 @@
-import type { WatchedRun, WatchedCluster } from '../watched.ts';
 import { withCommand } from '../../cli/called-as.ts';
-import { wantsColour, type Output } from '../../cli/output.ts';
+import type { CommandResult, Context } from '../../cli/command.ts';
 import { trustColours } from '../../cli/guard.ts';
+import { canOpenScreen, prepareScreen } from '../../cli/screen-io.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import type { WatchedCluster, WatchedRun } from '../watched.ts';
 
-export interface ShowOptions {
-  readonly output: Output;
-  readonly signal: AbortSignal;
-  /** Called with a function that closes the screen, once it is open. */
-  onOpen(close: () => void): void;
-  /** Called when the reader asks for the next lab at the end of one. */
-  onGoOn?(): void;
+type Watched = WatchedCluster | WatchedRun;
+
+/** Shows a screen until the user leaves it, or one frame with `--once`. Without a terminal, it returns the lines to print. */
+export async function show(watched: Watched, context: Context): Promise<CommandResult> {
+  const { plain, once } = watched.options;
+  const isPossible = once ? context.terminal.allowsScreen : canOpenScreen(context);
+  if (plain || !isPossible) return watched.stream();
+
+  await (once ? printFrame(watched, context) : openScreen(watched, context));
+  return { kind: 'shown', exit: exitCodes.ok };
 }
 
-/** Loads the code of screens and shows one. False if the result has to be printed as lines. */
-export async function show(
-  result: WatchedCluster | WatchedRun,
-  { output, signal, onOpen }: ShowOptions,
-): Promise<boolean> {
-  const { stdin, stdout, env } = process;
-  const { plain, once } = result.options;
-  if (plain || (!once && !canShow(env))) return false;
-  const colour = wantsColour(stdout, env);
-  const called = output.calledAs?.() ?? 'replab';
-  if (once) {
-    const { frameOnce, replayOnce } = await import('../once.ts');
-    const size = {
-      columns: sizeOr(stdout.columns, env['COLUMNS'], 80),
-      rows: sizeOr(stdout.rows, env['LINES'], 24),
-    };
-    const io = { colour, called };
-    output.out(
-      `${trustColours(result.kind === 'replay' ? replayOnce(result, size, io) : await frameOnce(result, size, io))}\n`,
-    );
-    return true;
-  }
-  // React reads this when it is loaded, and is several times slower without it.
-  env['NODE_ENV'] = 'production';
-  const { completeLine: complete } = await import('../../cli/complete/complete-line.ts');
-  const io = { stdin, stdout, colour, called, signal, onOpen, complete };
-  if (result.kind === 'replay') {
+async function printFrame(watched: Watched, context: Context): Promise<void> {
+  const io = prepareScreen(context);
+  const { frameOnce, replayOnce } = await import('../once.ts');
+  const size = {
+    columns: sizeOr(io.stdout.columns, process.env['COLUMNS'], 80),
+    rows: sizeOr(io.stdout.rows, process.env['LINES'], 24),
+  };
+  const frame =
+    watched.kind === 'replay' ? replayOnce(watched, size, io) : await frameOnce(watched, size, io);
+  context.terminal.output.out(`${trustColours(frame)}\n`);
+}
+
+async function openScreen(watched: Watched, context: Context): Promise<void> {
+  const io = prepareScreen(context);
+  if (watched.kind === 'replay') {
     const { showReplay } = await import('../replay/screen.ts');
-    await showReplay(result, io);
-    return true;
+    await showReplay(watched, io);
+    return;
   }
+
   const { showScreen } = await import('../screen.ts');
   const { wantsMotion } = await import('../slow-motion.ts');
-  const why = await showScreen(result, { ...io, hasMotion: wantsMotion(env) });
-  if (!output.quiet) output.err(`${output.style.dim(withCommand(why, called))}\n`);
-  return true;
-}
-
-/** A screen needs a terminal that sends keys and can move its cursor. Screen readers need lines. */
-export function canShow(env: NodeJS.ProcessEnv): boolean {
-  const { stdin, stdout } = process;
-  return stdin.isTTY && stdout.isTTY && env['TERM'] !== 'dumb' && env['INK_SCREEN_READER'] !== 'true';
+  const why = await showScreen(watched, { ...io, hasMotion: wantsMotion(process.env) });
+  const { output } = context.terminal;
+  if (!output.quiet) output.err(`${output.style.dim(withCommand(why, io.called))}\n`);
 }
 
 function sizeOr(known: number | undefined, given: string | undefined, fallback: number): number {

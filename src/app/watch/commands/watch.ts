@@ -7,6 +7,8 @@ import { runSummary, runWords } from '../../commands/shared/find-run.ts';
 import { files } from '../../cli/completes.ts';
 import { pushed } from '../../commands/shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
+import type { WatchedCluster } from '../watched.ts';
+import { show } from './show.ts';
 import { openReplay } from './watch-replay.ts';
 import { openClusterOf } from '../../commands/shared/with-cluster.ts';
 import { viewNames } from '../../text/view-names.ts';
@@ -56,11 +58,12 @@ export const watchCommand = defineCommand({
   endless: ({ options }) => !options.once,
   unwindMs: 1000,
   async run(context, { options: { every, replay, at, caption, ...options } }) {
-    if (replay !== null) return openReplay(context, replay, at, { everyMs: every, ...options });
+    if (replay !== null)
+      return show(await openReplay(context, replay, at, { everyMs: every, ...options }), context);
     if (at !== null)
       throw usageError('watch', '--at names a time of a recorded run, so it needs --replay RUN.');
     const cluster = await openClusterOf(context);
-    return {
+    const watched: WatchedCluster = {
       kind: 'screen',
       cluster,
       invoke: context.invoke,
@@ -68,6 +71,7 @@ export const watchCommand = defineCommand({
       options: { everyMs: every, named: context.cluster !== null, ...options },
       stream: () => (options.once ? onceStream(cluster) : stream(cluster, every)),
     };
+    return show(watched, context);
   },
 });
 

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { replicationModes } from '../../../../src/replication/modes.ts';
 import { complete } from '../../../../src/app/cli/complete/complete.ts';
-import { commandNames } from '../../../../src/app/commands/commands.ts';
+import { commandNames, commands } from '../../../../src/app/main/commands.ts';
 import type { Known } from '../../../../src/app/cli/completes.ts';
 import type { ClusterRecord } from '../../../../src/cluster/state/cluster-record.ts';
 import { clusterDir, paths } from '../../../../src/cluster/state/state-dir.ts';
@@ -25,7 +25,7 @@ const known: Known = { root, cluster: () => record };
 const alone: Known = { ...known, cluster: () => null };
 
 async function offered(line: readonly string[], about = known): Promise<readonly string[]> {
-  const completion = await complete(line, about);
+  const completion = await complete(commands, line, about);
   return completion.kind === 'files' ? ['(files)'] : completion.candidates.map(({ word }) => word);
 }
 

@@ -10,7 +10,8 @@ import { errorDocumentOf } from '../../../../src/app/cli/document.ts';
 import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import { skeleton } from '../../../../src/app/labs/skeleton.ts';
 import { tapOf } from '../../../../src/app/labs/output/tap.ts';
-import { exitOf, verdictOfExit, worst, type LabVerdict } from '../../../../src/app/labs/verdict.ts';
+import { exitOf, worst, type LabVerdict } from '../../../../src/app/labs/verdict.ts';
+import { verdictOfExit } from '../../../../src/app/cli/obstacle.ts';
 
 const lab = readLab('one', 'labs/one, two.md', skeleton);
 
