@@ -96,7 +96,7 @@ describe('facts of errors', () => {
     spread: `new ReplabError('no-answer', { node: 'n1', ...(Date.now() > 0 ? facts : {}) })`,
     helper: `errorOfOutcome({ type: 'refused', code: 'overflow' }, facts)`,
     branch: `(other: ErrorFacts<'sql'>) => new ReplabError('no-answer', { ...(other.sql ? { FACT: 'x' } : other) })`,
-    definition: `defineError<'key'>(8, (f) => String(f.FACT), '', '')`,
+    definition: `defineError<'key'>({ exit: 8, what: (f) => String(f.FACT), why: '', fix: '' })`,
     reader: `(error: ReplabError) => error.code === 'no-answer' && error.facts['FACT']`,
   };
   const source = join(root, 'src/cluster/control/errors');

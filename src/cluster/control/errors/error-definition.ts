@@ -24,14 +24,20 @@ export interface ErrorDefinition<Name extends string> {
 
 type Text<Name extends string> = string | ((facts: DefinitionFacts<Name>) => string);
 
+interface ErrorFields<Name extends string> {
+  readonly exit: ExitCode;
+  readonly what: Text<Name>;
+  readonly why: Text<Name>;
+  readonly fix: Text<Name>;
+  /** By default, true unless the exit code is `unknown`. */
+  readonly definite?: boolean;
+}
+
 /** `Name` lists the facts that the error takes, besides those of every error. */
 export function defineError<Name extends string = never>(
-  exit: ExitCode,
-  what: Text<NoInfer<Name>>,
-  why: Text<NoInfer<Name>>,
-  fix: Text<NoInfer<Name>>,
-  definite: boolean = exit !== exitCodes.unknown,
+  fields: ErrorFields<NoInfer<Name>>,
 ): ErrorDefinition<Name> {
+  const { exit, what, why, fix, definite = exit !== exitCodes.unknown } = fields;
   return { exit, definite, what: toFunction(what), why: toFunction(why), fix: toFunction(fix) };
 }
 
@@ -40,7 +46,7 @@ function toFunction<Name extends string>(text: Text<Name>): (facts: DefinitionFa
 }
 
 /** The option ` -c t1` for a command in a text; empty when the cluster is not known. */
-export function c({ cluster }: DefinitionFacts): string {
+export function clusterFlag({ cluster }: DefinitionFacts): string {
   return typeof cluster === 'string' ? ` -c ${cluster}` : '';
 }
 
@@ -131,11 +137,11 @@ export function replaceCluster(facts: DefinitionFacts, kind: string, flags: Advi
 }
 
 export function seeStatus(facts: DefinitionFacts): string {
-  return `See \`replab status${c(facts)}\`.`;
+  return `See \`replab status${clusterFlag(facts)}\`.`;
 }
 
 export function seeEvents(facts: DefinitionFacts): string {
-  return `See \`replab events${c(facts)}\`.`;
+  return `See \`replab events${clusterFlag(facts)}\`.`;
 }
 
 /** The facts about an aborted command. `look`: the command line that checks its effect. `goesOn`: a sentence on what continues. */
@@ -172,12 +178,12 @@ export function wordOf(key: string | null | undefined): string {
 }
 
 /** Says which nodes have an under-replicated write. In a mode with a leader, the response has only the number of `copies`. */
-export function whereWritten(f: DefinitionFacts<'holders' | 'copies' | 'at' | 'because'>): string {
-  if (f.holders === '') return 'No node is known to have it.';
-  if (typeof f.holders === 'string') return `Only these nodes are known to have it: ${f.holders}.`;
-  if (typeof f.copies !== 'number') return 'Too few replicas confirmed in time that they have it.';
-  const { copies } = f;
-  return `The leader has it${f.at ? ` at ${f.at}` : ''}, on ${copies} ${copies === 1 ? 'replica' : 'replicas'}: this is not enough for the setting \`sync\`${f.because ? `. ${f.because}` : ''}.`;
+export function whereWritten(facts: DefinitionFacts<'holders' | 'copies' | 'at' | 'because'>): string {
+  if (facts.holders === '') return 'No node is known to have it.';
+  if (typeof facts.holders === 'string') return `Only these nodes are known to have it: ${facts.holders}.`;
+  if (typeof facts.copies !== 'number') return 'Too few replicas confirmed in time that they have it.';
+  const { copies } = facts;
+  return `The leader has it${facts.at ? ` at ${facts.at}` : ''}, on ${copies} ${copies === 1 ? 'replica' : 'replicas'}: this is not enough for the setting \`sync\`${facts.because ? `. ${facts.because}` : ''}.`;
 }
 
 /** Warns that a failover can lose an under-replicated write. Empty if the response names the nodes that have it. */
@@ -189,7 +195,7 @@ export function riskOfLoss({ holders, copies }: DefinitionFacts<'holders' | 'cop
 }
 
 /** An option that allows at least a minute, and more than the time that has just run out. */
-export function suggestTimeout(f: DefinitionFacts<'withinMs'>): string {
-  const waitedMs = roundDuration(f.withinMs ?? 0);
+export function suggestTimeout(facts: DefinitionFacts<'withinMs'>): string {
+  const waitedMs = roundDuration(facts.withinMs ?? 0);
   return `\`--timeout ${waitedMs > 30_000 ? exactDuration(2 * waitedMs) : '60s'}\``;
 }

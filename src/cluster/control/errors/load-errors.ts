@@ -1,74 +1,77 @@
-/**
- * Errors of `replab load`, and of the histories that it records.
- * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
- * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
- */
-import { c, defineError, detail } from './error-definition.ts';
+/** Errors of `replab load`, and of the histories that it records. */
+import { clusterFlag, defineError, detail } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, refused, internal } = exitCodes;
 
 export const loadErrors = {
-  'several-histories': defineError<'names' | 'first'>(
-    usage,
-    (f) => `${f.cluster} has several histories.`,
-    (f) => `The command does not name one of them: ${f.names}.`,
-    (f) => `Name one: \`replab check${c(f)} ${f.first}\`.`,
-  ),
-  'no-such-history': defineError<'id' | 'names'>(
-    notFound,
-    (f) => (f.id ? `${f.cluster} has no history called ${f.id}.` : `${f.cluster} has no history.`),
-    (f) =>
-      f.names
-        ? `It has ${f.names}.`
+  'several-histories': defineError<'names' | 'first'>({
+    exit: usage,
+    what: (facts) => `${facts.cluster} has several histories.`,
+    why: (facts) => `The command does not name one of them: ${facts.names}.`,
+    fix: (facts) => `Name one: \`replab check${clusterFlag(facts)} ${facts.first}\`.`,
+  }),
+  'no-such-history': defineError<'id' | 'names'>({
+    exit: notFound,
+    what: (facts) =>
+      facts.id ? `${facts.cluster} has no history called ${facts.id}.` : `${facts.cluster} has no history.`,
+    why: (facts) =>
+      facts.names
+        ? `It has ${facts.names}.`
         : '`replab load` records one, and commands such as `put` and `get` record the history `manual`.',
-    (f) => `Record one: \`replab load${c(f)} register --for 2s\`.`,
-  ),
-  'no-such-run': defineError<'exists' | 'run' | 'names' | 'advice'>(
-    notFound,
-    (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
-    (f) =>
-      `A run is a cluster, a load such as l1, or the folder that a lab has kept. \`down\` deletes the run of a cluster, unless it has --keep. ${f.names ? `For example, there is ${f.names}.` : 'There is none now.'}`,
-    (f) =>
-      f.advice ??
+    fix: (facts) => `Record one: \`replab load${clusterFlag(facts)} register --for 2s\`.`,
+  }),
+  'no-such-run': defineError<'exists' | 'run' | 'names' | 'advice'>({
+    exit: notFound,
+    what: (facts) =>
+      facts.exists ? `${facts.run} contains no recorded run.` : `There is no run called ${facts.run}.`,
+    why: (facts) =>
+      `A run is a cluster, a load such as l1, or the folder that a lab has kept. \`down\` deletes the run of a cluster, unless it has --keep. ${facts.names ? `For example, there is ${facts.names}.` : 'There is none now.'}`,
+    fix: (facts) =>
+      facts.advice ??
       '`replab ls` lists the clusters. For a lab, add --report FILE or --keep to the command that runs it.',
-  ),
-  'several-loads': defineError<'names' | 'first'>(
-    usage,
-    (f) => `${f.cluster} has several loads.`,
-    (f) => `The command does not name one of them: ${f.names}.`,
-    (f) => `Name one: \`replab load${c(f)} stop ${f.first}\`.`,
-  ),
-  'no-such-load': defineError<'id' | 'names'>(
-    notFound,
-    (f) => (f.id ? `${f.cluster} has no load called ${f.id}.` : `No load is running on ${f.cluster}.`),
-    (f) => (f.names ? `These loads are running: ${f.names}.` : 'All loads have ended, or none was started.'),
-    (f) => `\`replab load${c(f)} ls\` lists all loads, also those that have ended.`,
-  ),
-  'load-running': defineError<'id'>(
-    refused,
-    (f) => `Load ${f.id} is still running.`,
-    'Its history is complete only when it has ended.',
-    (f) => `Stop it first: \`replab load${c(f)} stop ${f.id}\`.`,
-  ),
-  'load-lost': defineError<'id'>(
-    notFound,
-    (f) => `Load ${f.id} was killed, so it has no result.`,
-    'A load computes its result when it ends.',
-    (f) => `Its history is kept. Check it: \`replab check${c(f)} ${f.id}\`.`,
-  ),
-  'load-failed': defineError<'workload'>(
-    internal,
-    'The process of the load did not start.',
-    (f) => detail(f, 'It ended before its first operation.'),
-    (f) => `See the log, or run the load in the foreground: \`replab load${c(f)} ${f.workload}\`.`,
-  ),
-  'too-many-clients': defineError<'clients' | 'openFiles' | 'most' | 'needed'>(
-    refused,
-    (f) => `The cluster cannot serve ${f.clients} clients at a time.`,
-    (f) =>
-      `The cluster was started with a limit of ${f.openFiles} open files, which is enough for ${f.most} clients; ${f.clients} clients need ${f.needed}.`,
-    (f) =>
-      `Use at most \`--clients ${f.most}\`. Or end the cluster, raise the limit (\`ulimit -n ${f.needed}\`), and start the cluster again.`,
-  ),
+  }),
+  'several-loads': defineError<'names' | 'first'>({
+    exit: usage,
+    what: (facts) => `${facts.cluster} has several loads.`,
+    why: (facts) => `The command does not name one of them: ${facts.names}.`,
+    fix: (facts) => `Name one: \`replab load${clusterFlag(facts)} stop ${facts.first}\`.`,
+  }),
+  'no-such-load': defineError<'id' | 'names'>({
+    exit: notFound,
+    what: (facts) =>
+      facts.id
+        ? `${facts.cluster} has no load called ${facts.id}.`
+        : `No load is running on ${facts.cluster}.`,
+    why: (facts) =>
+      facts.names ? `These loads are running: ${facts.names}.` : 'All loads have ended, or none was started.',
+    fix: (facts) => `\`replab load${clusterFlag(facts)} ls\` lists all loads, also those that have ended.`,
+  }),
+  'load-running': defineError<'id'>({
+    exit: refused,
+    what: (facts) => `Load ${facts.id} is still running.`,
+    why: 'Its history is complete only when it has ended.',
+    fix: (facts) => `Stop it first: \`replab load${clusterFlag(facts)} stop ${facts.id}\`.`,
+  }),
+  'load-lost': defineError<'id'>({
+    exit: notFound,
+    what: (facts) => `Load ${facts.id} was killed, so it has no result.`,
+    why: 'A load computes its result when it ends.',
+    fix: (facts) => `Its history is kept. Check it: \`replab check${clusterFlag(facts)} ${facts.id}\`.`,
+  }),
+  'load-failed': defineError<'workload'>({
+    exit: internal,
+    what: 'The process of the load did not start.',
+    why: (facts) => detail(facts, 'It ended before its first operation.'),
+    fix: (facts) =>
+      `See the log, or run the load in the foreground: \`replab load${clusterFlag(facts)} ${facts.workload}\`.`,
+  }),
+  'too-many-clients': defineError<'clients' | 'openFiles' | 'most' | 'needed'>({
+    exit: refused,
+    what: (facts) => `The cluster cannot serve ${facts.clients} clients at a time.`,
+    why: (facts) =>
+      `The cluster was started with a limit of ${facts.openFiles} open files, which is enough for ${facts.most} clients; ${facts.clients} clients need ${facts.needed}.`,
+    fix: (facts) =>
+      `Use at most \`--clients ${facts.most}\`. Or end the cluster, raise the limit (\`ulimit -n ${facts.needed}\`), and start the cluster again.`,
+  }),
 };

@@ -1,12 +1,7 @@
-/**
- * Errors of nodes: refused operations, and operations with an unknown outcome.
- * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
- * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
- * Likewise, `because` gives a diagnosed cause, such as "n1 is paused", and `endCause` the command that ends that cause.
- */
+/** Errors of nodes: refused operations, and operations with an unknown outcome. */
 import {
   because,
-  c,
+  clusterFlag,
   defineError,
   detail,
   endCause,
@@ -52,206 +47,221 @@ function sayState({ state }: DefinitionFacts<'state'>): string {
 
 export const nodeErrors = {
   // Nodes and leadership.
-  'node-down': defineError<CauseFact | RequestFact | 'serverError' | 'isSlow'>(
-    refused,
-    (f) => `Node ${f.node} ${f.serverError ? 'gives an error' : 'cannot be reached'}.`,
-    (f) => sayServerError(f) ?? because(f, sayState(f)),
-    (f) =>
-      f.serverError
+  'node-down': defineError<CauseFact | RequestFact | 'serverError' | 'isSlow'>({
+    exit: refused,
+    what: (facts) => `Node ${facts.node} ${facts.serverError ? 'gives an error' : 'cannot be reached'}.`,
+    why: (facts) => sayServerError(facts) ?? because(facts, sayState(facts)),
+    fix: (facts) =>
+      facts.serverError
         ? 'Try again. If the error stays, remove its cause with a client of the database.'
-        : endCause(f, `Start it: \`replab start${c(f)} ${f.node}\`.`),
-  ),
-  'login-refused': defineError(
-    refused,
-    (f) => `Node ${f.node} refuses the login of replab.`,
-    (f) => detail(f, 'The user or its password has changed.'),
-    'Restore the old password with a client of the database. Or end the cluster, and start or attach it again.',
-  ),
-  'no-such-copy': defineError<'name' | 'names'>(
-    notFound,
-    (f) => `The disk of ${f.node} has no copy called ${f.name}.`,
-    (f) => `Its copies: ${f.names || 'none'}.`,
-    (f) => `Save one: \`replab disk${c(f)} ${f.node} save ${f.name}\`.`,
-  ),
-  'node-silent': defineError<CauseFact | 'isSlow' | 'state' | 'serverError'>(
-    refused,
-    (f) => `Node ${f.node} does not answer.`,
-    (f) =>
+        : endCause(facts, `Start it: \`replab start${clusterFlag(facts)} ${facts.node}\`.`),
+  }),
+  'login-refused': defineError({
+    exit: refused,
+    what: (facts) => `Node ${facts.node} refuses the login of replab.`,
+    why: (facts) => detail(facts, 'The user or its password has changed.'),
+    fix: 'Restore the old password with a client of the database. Or end the cluster, and start or attach it again.',
+  }),
+  'no-such-copy': defineError<'name' | 'names'>({
+    exit: notFound,
+    what: (facts) => `The disk of ${facts.node} has no copy called ${facts.name}.`,
+    why: (facts) => `Its copies: ${facts.names || 'none'}.`,
+    fix: (facts) => `Save one: \`replab disk${clusterFlag(facts)} ${facts.node} save ${facts.name}\`.`,
+  }),
+  'node-silent': defineError<CauseFact | 'isSlow' | 'state' | 'serverError'>({
+    exit: refused,
+    what: (facts) => `Node ${facts.node} does not answer.`,
+    why: (facts) =>
       because(
-        f,
-        f.isSlow
+        facts,
+        facts.isSlow
           ? 'It took the login, but the read did not end in time.'
-          : `Its process is ${f.state ?? 'running'}, but it did not answer in time.`,
+          : `Its process is ${facts.state ?? 'running'}, but it did not answer in time.`,
       ),
-    (f) => endCause(f, f.isSlow ? 'Allow more time with `--timeout`.' : seeStatus(f)),
-  ),
-  'still-silent': defineError<'within' | 'withinMs'>(
-    exitCodes.timeout,
-    (f) => detail(f, 'A node has not answered.'),
-    (f) => `It runs, and may only be busy. replab gave up after ${f.within}, and has changed nothing.`,
-    (f) => `Give it more time: ${suggestTimeout(f)}. ${seeStatus(f)}`,
-  ),
-  'no-such-shard': defineError<'shards'>(
-    notFound,
-    (f) => `There is no shard ${f.shard}.`,
-    (f) => `The number of shards is ${f.shards}, and the first one is shard 0.`,
-    'Name one of them.',
-  ),
+    fix: (facts) => endCause(facts, facts.isSlow ? 'Allow more time with `--timeout`.' : seeStatus(facts)),
+  }),
+  'still-silent': defineError<'within' | 'withinMs'>({
+    exit: exitCodes.timeout,
+    what: (facts) => detail(facts, 'A node has not answered.'),
+    why: (facts) =>
+      `It runs, and may only be busy. replab gave up after ${facts.within}, and has changed nothing.`,
+    fix: (facts) => `Give it more time: ${suggestTimeout(facts)}. ${seeStatus(facts)}`,
+  }),
+  'no-such-shard': defineError<'shards'>({
+    exit: notFound,
+    what: (facts) => `There is no shard ${facts.shard}.`,
+    why: (facts) => `The number of shards is ${facts.shards}, and the first one is shard 0.`,
+    fix: 'Name one of them.',
+  }),
 
-  stopped: defineError<CauseFact>(
-    refused,
-    (f) => `${f.node ?? 'This node'} does not serve clients any more.`,
-    (f) => (f.detail ? `It ${f.detail}.` : 'It cannot apply the next entry of its log.'),
-    (f) =>
+  stopped: defineError<CauseFact>({
+    exit: refused,
+    what: (facts) => `${facts.node ?? 'This node'} does not serve clients any more.`,
+    why: (facts) => (facts.detail ? `It ${facts.detail}.` : 'It cannot apply the next entry of its log.'),
+    fix: (facts) =>
       endCause(
-        f,
-        `Give it an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
+        facts,
+        `Give it an empty disk, which it fills from the other nodes: \`replab kill${clusterFlag(facts)} ${facts.node} --wipe\`, then \`replab start${clusterFlag(facts)} ${facts.node}\`.`,
       ),
-  ),
-  'turn-failed': defineError<CauseFact | 'advice'>(
-    refused,
-    (f) => sayRefusing(f) ?? 'The node could not execute this.',
-    (f) => because(f, detail(f, 'Its transaction failed and was rolled back.')),
-    (f) => f.advice ?? endCause(f, seeEvents(f)),
-  ),
-  'sql-error': defineError<'source' | 'line' | 'database'>(
-    refused,
-    (f) =>
-      `${typeof f.line === 'number' ? `${f.source ? `${f.source}, line` : 'Line'} ${f.line}` : (f.database ?? 'SQLite')}: ${f.detail ?? 'the statement failed'}`.replace(
+  }),
+  'turn-failed': defineError<CauseFact | 'advice'>({
+    exit: refused,
+    what: (facts) => sayRefusing(facts) ?? 'The node could not execute this.',
+    why: (facts) => because(facts, detail(facts, 'Its transaction failed and was rolled back.')),
+    fix: (facts) => facts.advice ?? endCause(facts, seeEvents(facts)),
+  }),
+  'sql-error': defineError<'source' | 'line' | 'database'>({
+    exit: refused,
+    what: (facts) =>
+      `${typeof facts.line === 'number' ? `${facts.source ? `${facts.source}, line` : 'Line'} ${facts.line}` : (facts.database ?? 'SQLite')}: ${facts.detail ?? 'the statement failed'}`.replace(
         /(?<![.?])$/,
         '.',
       ),
-    'No statement of the request has changed anything.',
-    (f) =>
-      typeof f.line === 'number'
+    why: 'No statement of the request has changed anything.',
+    fix: (facts) =>
+      typeof facts.line === 'number'
         ? 'Correct or remove that line, and send the text again.'
         : 'Correct the statement, and send it again.',
-  ),
-  'sql-not-allowed': defineError(
-    refused,
-    'This statement is not allowed.',
-    (f) => detail(f, 'It could harm the writes of other clients.'),
-    '`replab help sql-tables` lists the limits of SQL.',
-  ),
-  'sql-time-limit': defineError(
-    refused,
-    'The node has ended the statement at its time limit.',
-    (f) => `${detail(f, 'It ran too long.')} No statement of the request has changed anything.`,
-    'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. Or stop the cluster with its data kept, and start it with a higher `--sql-time-limit`.',
-  ),
-  'not-an-integer': defineError<'key'>(
-    refused,
-    (f) => `${f.key ?? 'The value'} is not an integer.`,
-    '`incr` works on signed 64-bit integers in decimal.',
-    (f) => `Use another key, or replace the value with a number: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
-  ),
-  'wrong-type': defineError<'key'>(
-    refused,
-    (f) => `${f.key ?? 'The key'} is not a string.`,
-    'Redis has a value of another type there, such as a hash or a list. replab reads and changes only strings.',
-    (f) => `Use a Redis client for this key. \`replab url${c(f)}\` prints the address.`,
-  ),
-  overflow: defineError<'key'>(
-    refused,
-    'The result does not fit.',
-    '`incr` works on signed 64-bit integers.',
-    (f) => `Give it a smaller number first: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
-  ),
-  contended: defineError<'key'>(
-    refused,
-    (f) => `Other clients changed ${f.key} at every attempt.`,
-    'A compare-and-set writes only if the value has not changed since it was read. Nothing was written.',
-    'Use more keys, fewer clients or a longer `--within`.',
-  ),
-  'too-large': defineError(
-    refused,
-    'The request is too large.',
-    (f) => detail(f, 'The size of keys, values and entries is limited.'),
-    'Divide it into smaller parts.',
-  ),
-  unsupported: defineError<'neededMode' | 'neededEngine' | 'database' | 'advice' | 'mode' | 'nodes'>(
-    refused,
-    (f) => detail(f, 'This cluster cannot do that.'),
-    (f) => detail(f, 'Its mode has no such operation.'),
-    (f) => {
-      if (typeof f.neededMode === 'string' && !f.advice)
-        return replaceCluster(f, `a ${f.neededMode} cluster`, {
-          engine: f.neededEngine ?? false,
-          mode: f.neededMode,
+  }),
+  'sql-not-allowed': defineError({
+    exit: refused,
+    what: 'This statement is not allowed.',
+    why: (facts) => detail(facts, 'It could harm the writes of other clients.'),
+    fix: '`replab help sql-tables` lists the limits of SQL.',
+  }),
+  'sql-time-limit': defineError({
+    exit: refused,
+    what: 'The node has ended the statement at its time limit.',
+    why: (facts) => `${detail(facts, 'It ran too long.')} No statement of the request has changed anything.`,
+    fix: 'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. Or stop the cluster with its data kept, and start it with a higher `--sql-time-limit`.',
+  }),
+  'not-an-integer': defineError<'key'>({
+    exit: refused,
+    what: (facts) => `${facts.key ?? 'The value'} is not an integer.`,
+    why: '`incr` works on signed 64-bit integers in decimal.',
+    fix: (facts) =>
+      `Use another key, or replace the value with a number: \`replab put${clusterFlag(facts)} ${wordOf(facts.key)} 0\`.`,
+  }),
+  'wrong-type': defineError<'key'>({
+    exit: refused,
+    what: (facts) => `${facts.key ?? 'The key'} is not a string.`,
+    why: 'Redis has a value of another type there, such as a hash or a list. replab reads and changes only strings.',
+    fix: (facts) =>
+      `Use a Redis client for this key. \`replab url${clusterFlag(facts)}\` prints the address.`,
+  }),
+  overflow: defineError<'key'>({
+    exit: refused,
+    what: 'The result does not fit.',
+    why: '`incr` works on signed 64-bit integers.',
+    fix: (facts) =>
+      `Give it a smaller number first: \`replab put${clusterFlag(facts)} ${wordOf(facts.key)} 0\`.`,
+  }),
+  contended: defineError<'key'>({
+    exit: refused,
+    what: (facts) => `Other clients changed ${facts.key} at every attempt.`,
+    why: 'A compare-and-set writes only if the value has not changed since it was read. Nothing was written.',
+    fix: 'Use more keys, fewer clients or a longer `--within`.',
+  }),
+  'too-large': defineError({
+    exit: refused,
+    what: 'The request is too large.',
+    why: (facts) => detail(facts, 'The size of keys, values and entries is limited.'),
+    fix: 'Divide it into smaller parts.',
+  }),
+  unsupported: defineError<'neededMode' | 'neededEngine' | 'database' | 'advice' | 'mode' | 'nodes'>({
+    exit: refused,
+    what: (facts) => detail(facts, 'This cluster cannot do that.'),
+    why: (facts) => detail(facts, 'Its mode has no such operation.'),
+    fix: (facts) => {
+      if (typeof facts.neededMode === 'string' && !facts.advice)
+        return replaceCluster(facts, `a ${facts.neededMode} cluster`, {
+          engine: facts.neededEngine ?? false,
+          mode: facts.neededMode,
         });
-      if (f.database && /NOPERM|permission denied/.test(String(f.detail)))
+      if (facts.database && /NOPERM|permission denied/.test(String(facts.detail)))
         return 'Give the user this right. `replab help attaching` lists the rights that replab needs.';
-      if (f.database && !f.advice) return '`replab help databases` says what real engines can do.';
+      if (facts.database && !facts.advice) return '`replab help databases` says what real engines can do.';
       return (
-        f.advice ?? 'Change the request. `replab help --all` marks the commands that need a certain mode.'
+        facts.advice ?? 'Change the request. `replab help --all` marks the commands that need a certain mode.'
       );
     },
-  ),
-  overloaded: defineError<'advice'>(
-    refused,
-    (f) => sayRefusing(f) ?? `${f.node ?? 'The node'} cannot serve another request now.`,
-    (f) => detail(f, 'Its clients use all the connections or memory that it has for them.'),
-    (f) => f.advice ?? 'Try again with fewer clients, or with fewer large values at a time.',
-  ),
-  'cross-shard': defineError(
-    refused,
-    'The keys are in different shards.',
-    'Each shard has replicas of its own, so one command cannot use keys of several shards.',
-    'Use one command for each key, or give the keys the same tag, as in cart:{alice}.',
-  ),
+  }),
+  overloaded: defineError<'advice'>({
+    exit: refused,
+    what: (facts) => sayRefusing(facts) ?? `${facts.node ?? 'The node'} cannot serve another request now.`,
+    why: (facts) => detail(facts, 'Its clients use all the connections or memory that it has for them.'),
+    fix: (facts) => facts.advice ?? 'Try again with fewer clients, or with fewer large values at a time.',
+  }),
+  'cross-shard': defineError({
+    exit: refused,
+    what: 'The keys are in different shards.',
+    why: 'Each shard has replicas of its own, so one command cannot use keys of several shards.',
+    fix: 'Use one command for each key, or give the keys the same tag, as in cart:{alice}.',
+  }),
 
   // Operations of clients: the outcome is not known.
   'not-replicated': defineError<
     CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context' | 'isBelowQuorum'
-  >(
-    unknown,
-    (f) =>
-      f.isBelowQuorum ? 'Too few replicas confirmed the write.' : 'The write was not acknowledged in time.',
-    (f) => (f.isBelowQuorum ? `${f.detail}. ${because(f, '')}`.trim() : whereWritten(f)),
-    (f) =>
-      `The other replicas may still receive it. ${f.isBelowQuorum ? '' : riskOfLoss(f)}${adviseCheckFirst(f)}`,
-  ),
-  recovered: defineError<CauseFact | 'sql' | 'key' | 'context'>(
-    unknown,
-    'The node recovered from a failure before the write was acknowledged.',
-    (f) => because(f, 'The node committed the write, but other replicas had not confirmed it yet.'),
-    adviseCheckFirst,
-  ),
-  'commit-failed': defineError<CauseFact | 'database' | 'sql' | 'key' | 'context' | 'advice'>(
-    unknown,
-    (f) => sayRefusing(f) ?? 'The node failed while it committed the write.',
-    (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
-    (f) => (f.advice ? `${f.advice} ${adviseCheckFirst(f)}` : adviseCheckFirst(f)),
-  ),
-  'partly-done': defineError<'context' | 'source' | 'line'>(
-    unknown,
-    (f) =>
-      `${f.source ? `${f.source}, line ${f.line}` : 'The request failed halfway'}: ${f.detail ?? 'a statement was refused'}`.replace(
+  >({
+    exit: unknown,
+    what: (facts) =>
+      facts.isBelowQuorum
+        ? 'Too few replicas confirmed the write.'
+        : 'The write was not acknowledged in time.',
+    why: (facts) =>
+      facts.isBelowQuorum ? `${facts.detail}. ${because(facts, '')}`.trim() : whereWritten(facts),
+    fix: (facts) =>
+      `The other replicas may still receive it. ${facts.isBelowQuorum ? '' : riskOfLoss(facts)}${adviseCheckFirst(facts)}`,
+  }),
+  recovered: defineError<CauseFact | 'sql' | 'key' | 'context'>({
+    exit: unknown,
+    what: 'The node recovered from a failure before the write was acknowledged.',
+    why: (facts) =>
+      because(facts, 'The node committed the write, but other replicas had not confirmed it yet.'),
+    fix: adviseCheckFirst,
+  }),
+  'commit-failed': defineError<CauseFact | 'database' | 'sql' | 'key' | 'context' | 'advice'>({
+    exit: unknown,
+    what: (facts) => sayRefusing(facts) ?? 'The node failed while it committed the write.',
+    why: (facts) =>
+      facts.database && facts.detail
+        ? `${facts.detail}.`
+        : because(facts, 'The write may or may not be on its disk.'),
+    fix: (facts) => (facts.advice ? `${facts.advice} ${adviseCheckFirst(facts)}` : adviseCheckFirst(facts)),
+  }),
+  'partly-done': defineError<'context' | 'source' | 'line'>({
+    exit: unknown,
+    what: (facts) =>
+      `${facts.source ? `${facts.source}, line ${facts.line}` : 'The request failed halfway'}: ${facts.detail ?? 'a statement was refused'}`.replace(
         /(?<![.?])$/,
         '.',
       ),
-    (f) =>
-      f.source
+    why: (facts) =>
+      facts.source
         ? 'The file is not one transaction, so statements before that line may stay in effect.'
         : 'The server commits at each change of the schema, so the statements up to the last such change stay in effect.',
-    'Look at the tables, and send only the statements that are missing.',
-  ),
-  'node-stopping': defineError<CauseFact | 'sql' | 'key' | 'context'>(
-    unknown,
-    (f) => `${f.node ?? 'The node'} was stopped before the write was acknowledged.`,
-    'Other replicas may or may not have it.',
-    (f) => adviseCheckFirst(f.node ? { ...f, remedy: advise('start', f.cluster ?? null, [f.node]) } : f),
-  ),
-  'no-answer': defineError<CauseFact | RequestFact | 'within'>(
-    unknown,
-    (f) => `${f.node ?? 'The node'} did not answer within ${f.within}.`,
-    (f) => because(f, 'A fault may hold back the request or its answer.'),
-    adviseCheckFirst,
-  ),
-  'connection-lost': defineError<CauseFact | RequestFact | 'serverError'>(
-    unknown,
-    (f) => `The connection to ${f.node ?? 'the node'} broke before it answered.`,
-    (f) => sayServerError(f) ?? because(f, 'The node died or was cut off; it may have done the write.'),
-    adviseCheckFirst,
-  ),
+    fix: 'Look at the tables, and send only the statements that are missing.',
+  }),
+  'node-stopping': defineError<CauseFact | 'sql' | 'key' | 'context'>({
+    exit: unknown,
+    what: (facts) => `${facts.node ?? 'The node'} was stopped before the write was acknowledged.`,
+    why: 'Other replicas may or may not have it.',
+    fix: (facts) =>
+      adviseCheckFirst(
+        facts.node ? { ...facts, remedy: advise('start', facts.cluster ?? null, [facts.node]) } : facts,
+      ),
+  }),
+  'no-answer': defineError<CauseFact | RequestFact | 'within'>({
+    exit: unknown,
+    what: (facts) => `${facts.node ?? 'The node'} did not answer within ${facts.within}.`,
+    why: (facts) => because(facts, 'A fault may hold back the request or its answer.'),
+    fix: adviseCheckFirst,
+  }),
+  'connection-lost': defineError<CauseFact | RequestFact | 'serverError'>({
+    exit: unknown,
+    what: (facts) => `The connection to ${facts.node ?? 'the node'} broke before it answered.`,
+    why: (facts) =>
+      sayServerError(facts) ?? because(facts, 'The node died or was cut off; it may have done the write.'),
+    fix: adviseCheckFirst,
+  }),
 };

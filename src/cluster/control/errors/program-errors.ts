@@ -1,9 +1,5 @@
-/**
- * Errors about the user's programs that replab starts.
- * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
- * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
- */
-import { c, defineError, detail } from './error-definition.ts';
+/** Errors about the user's programs that replab starts. */
+import { clusterFlag, defineError, detail } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { DefinitionFacts } from './facts.ts';
 
@@ -12,99 +8,104 @@ function quoteOutput(facts: DefinitionFacts): string {
 }
 
 function seeLogs(facts: DefinitionFacts): string {
-  return `\`replab logs${c(facts)} ${facts.node}\` shows its standard error.`;
+  return `\`replab logs${clusterFlag(facts)} ${facts.node}\` shows its standard error.`;
 }
 
 const seeProtocol = '`replab help own-nodes` describes the messages.';
 
 export const programErrors = {
-  'no-such-program': defineError<'program'>(
-    exitCodes.notInstalled,
-    (f) => `The program ${JSON.stringify(f.program)} cannot start.`,
-    (f) => detail(f, 'No folder of the PATH has it.'),
-    "Install it, or give its path. For a line of the shell, put `sh -c` before it: `-- sh -c 'make && make test'`.",
-  ),
-  'program-broke': defineError<'output'>(
-    exitCodes.refused,
-    (f) => `The program of ${f.node} did not start: ${f.detail}.`,
-    (f) => (f.output ? 'Its standard error ends with these lines.' : 'It printed nothing on standard error.'),
-    `Correct the program. ${seeProtocol}`,
-  ),
-  'program-refused': defineError(
-    exitCodes.refused,
-    (f) => `${f.node} answered with ${f.detail}.`,
-    'After an error with this code, the operation has not happened.',
-    seeLogs,
-  ),
-  'program-unsure': defineError<'context'>(
-    exitCodes.unknown,
-    (f) => `${f.node} answered with ${f.detail}.`,
-    'After an error with this code, the operation may or may not have happened.',
-    seeLogs,
-  ),
-  'program-mistake': defineError<'context'>(
-    exitCodes.unknown,
-    (f) => `${f.node} gave no valid answer: ${f.detail}.`,
-    'The operation may or may not have happened.',
-    (f) => `${seeLogs(f)} ${seeProtocol}`,
-  ),
-  'init-failed': defineError<'source' | 'line' | 'isBuiltIn' | 'advice'>(
-    exitCodes.refused,
-    (f) => `${f.source}, line ${f.line}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
-    'The file of --init did not load, so the cluster is down.',
-    (f) =>
-      f.advice ??
-      (f.isBuiltIn === true
+  'no-such-program': defineError<'program'>({
+    exit: exitCodes.notInstalled,
+    what: (facts) => `The program ${JSON.stringify(facts.program)} cannot start.`,
+    why: (facts) => detail(facts, 'No folder of the PATH has it.'),
+    fix: "Install it, or give its path. For a line of the shell, put `sh -c` before it: `-- sh -c 'make && make test'`.",
+  }),
+  'program-broke': defineError<'output'>({
+    exit: exitCodes.refused,
+    what: (facts) => `The program of ${facts.node} did not start: ${facts.detail}.`,
+    why: (facts) =>
+      facts.output ? 'Its standard error ends with these lines.' : 'It printed nothing on standard error.',
+    fix: `Correct the program. ${seeProtocol}`,
+  }),
+  'program-refused': defineError({
+    exit: exitCodes.refused,
+    what: (facts) => `${facts.node} answered with ${facts.detail}.`,
+    why: 'After an error with this code, the operation has not happened.',
+    fix: seeLogs,
+  }),
+  'program-unsure': defineError<'context'>({
+    exit: exitCodes.unknown,
+    what: (facts) => `${facts.node} answered with ${facts.detail}.`,
+    why: 'After an error with this code, the operation may or may not have happened.',
+    fix: seeLogs,
+  }),
+  'program-mistake': defineError<'context'>({
+    exit: exitCodes.unknown,
+    what: (facts) => `${facts.node} gave no valid answer: ${facts.detail}.`,
+    why: 'The operation may or may not have happened.',
+    fix: (facts) => `${seeLogs(facts)} ${seeProtocol}`,
+  }),
+  'init-failed': defineError<'source' | 'line' | 'isBuiltIn' | 'advice'>({
+    exit: exitCodes.refused,
+    what: (facts) =>
+      `${facts.source}, line ${facts.line}: ${facts.detail ?? 'the statement failed'}`.replace(
+        /(?<![.?])$/,
+        '.',
+      ),
+    why: 'The file of --init did not load, so the cluster is down.',
+    fix: (facts) =>
+      facts.advice ??
+      (facts.isBuiltIn === true
         ? 'The built-in nodes run the SQL of SQLite. For another database, name its engine, such as --engine postgres. Or correct that line.'
         : "Correct that line, and start again. Or load the file with the database's own client, in --setup."),
-  ),
-  'baseline-incomplete': defineError(
-    exitCodes.refused,
-    'The data of --init and --setup did not reach all nodes.',
-    (f) => `${f.detail}.`,
-    'A set-up must leave all nodes running and connected. With logical replication on PostgreSQL, create the tables with --init, which does so at each node. The cluster is down.',
-  ),
-  'no-upstream': defineError<'address'>(
-    exitCodes.refused,
-    (f) => `No database accepts connections at ${f.address}.`,
-    'With --upstream, replab starts no database.',
-    'Start your database, and let it listen at that address. A container has to publish its port.',
-  ),
-  'serve-failed': defineError<'reason' | 'advice' | 'unreached'>(
-    exitCodes.refused,
-    (f) =>
-      `${f.unreached ? `The server made no connection to the ${f.unreached}. ` : ''}The command of --serve ${f.reason}.`,
-    quoteOutput,
-    (f) => f.advice ?? 'Correct the command.',
-  ),
-  'server-not-kept': defineError<'reason'>(
-    exitCodes.refused,
-    (f) => `replab has closed all connections to save or reset the data, and ${f.reason}.`,
-    quoteOutput,
-    'Let the server connect again, or leave out --keep-server.',
-  ),
-  'before-each-failed': defineError<'reason'>(
-    exitCodes.refused,
-    (f) => `The command of --before-each ${f.reason}.`,
-    quoteOutput,
-    'Correct the command. It also runs before the first run, when there is nothing to clean up.',
-  ),
-  'reader-failed': defineError<'reason'>(
-    exitCodes.inconclusive,
-    'It is not decided whether the traps have fired at the right commits.',
-    (f) => `Commits may have passed unseen, because ${f.reason}.`,
-    "Report this bug to the maintainer, and send the supervisor's log.",
-  ),
-  'setup-failed': defineError<'exitCode'>(
-    exitCodes.refused,
-    (f) => `The command of --setup ended with exit ${f.exitCode}.`,
-    'Its own output, above on standard error, may say why.',
-    'Correct the command, and start again. The cluster is down.',
-  ),
-  'wrong-database': defineError<'advice'>(
-    exitCodes.refused,
-    'Your program may use your own database instead of the cluster.',
-    (f) => f.detail || 'It does not get the address of the cluster.',
-    (f) => f.advice ?? 'Map its variables with --env.',
-  ),
+  }),
+  'baseline-incomplete': defineError({
+    exit: exitCodes.refused,
+    what: 'The data of --init and --setup did not reach all nodes.',
+    why: (facts) => `${facts.detail}.`,
+    fix: 'A set-up must leave all nodes running and connected. With logical replication on PostgreSQL, create the tables with --init, which does so at each node. The cluster is down.',
+  }),
+  'no-upstream': defineError<'address'>({
+    exit: exitCodes.refused,
+    what: (facts) => `No database accepts connections at ${facts.address}.`,
+    why: 'With --upstream, replab starts no database.',
+    fix: 'Start your database, and let it listen at that address. A container has to publish its port.',
+  }),
+  'serve-failed': defineError<'reason' | 'advice' | 'unreached'>({
+    exit: exitCodes.refused,
+    what: (facts) =>
+      `${facts.unreached ? `The server made no connection to the ${facts.unreached}. ` : ''}The command of --serve ${facts.reason}.`,
+    why: quoteOutput,
+    fix: (facts) => facts.advice ?? 'Correct the command.',
+  }),
+  'server-not-kept': defineError<'reason'>({
+    exit: exitCodes.refused,
+    what: (facts) => `replab has closed all connections to save or reset the data, and ${facts.reason}.`,
+    why: quoteOutput,
+    fix: 'Let the server connect again, or leave out --keep-server.',
+  }),
+  'before-each-failed': defineError<'reason'>({
+    exit: exitCodes.refused,
+    what: (facts) => `The command of --before-each ${facts.reason}.`,
+    why: quoteOutput,
+    fix: 'Correct the command. It also runs before the first run, when there is nothing to clean up.',
+  }),
+  'reader-failed': defineError<'reason'>({
+    exit: exitCodes.inconclusive,
+    what: 'It is not decided whether the traps have fired at the right commits.',
+    why: (facts) => `Commits may have passed unseen, because ${facts.reason}.`,
+    fix: "Report this bug to the maintainer, and send the supervisor's log.",
+  }),
+  'setup-failed': defineError<'exitCode'>({
+    exit: exitCodes.refused,
+    what: (facts) => `The command of --setup ended with exit ${facts.exitCode}.`,
+    why: 'Its own output, above on standard error, may say why.',
+    fix: 'Correct the command, and start again. The cluster is down.',
+  }),
+  'wrong-database': defineError<'advice'>({
+    exit: exitCodes.refused,
+    what: 'Your program may use your own database instead of the cluster.',
+    why: (facts) => facts.detail || 'It does not get the address of the cluster.',
+    fix: (facts) => facts.advice ?? 'Map its variables with --env.',
+  }),
 };
