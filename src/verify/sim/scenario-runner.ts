@@ -16,6 +16,13 @@ import type { Trial, TrialJudge } from './trial.ts';
 import { operationWords } from './words.ts';
 import { World } from './world.ts';
 
+export interface Scenario {
+  /** The name of the file with its text. */
+  readonly name: string;
+  /** Runs the scenario, and returns its messages as text. Throws `InvariantError` when a rule is broken. */
+  tell(): string;
+}
+
 const longestWaitMs = 20_000;
 
 /** The cluster that a scenario begins with. */

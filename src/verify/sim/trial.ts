@@ -19,8 +19,6 @@ export interface Trial<S extends ReplicaStatus = ReplicaStatus, O extends SimOpt
   readonly mode: RunnableMode<S>;
   /** Formats the mode's messages and replies. */
   readonly words: SimWords;
-  /** Short runs whose messages a reader can follow. The tests keep their text. */
-  readonly scenarios: readonly TrialScenario[];
   /** A seed draws one of these. */
   readonly nodeCounts: readonly number[];
   /** `drawConditions` and `drawWorkload` draw what does not depend on the mode. */
@@ -75,11 +73,4 @@ export interface TrialOperation {
   ask(): { readonly to: NodeId; readonly request: Request };
   /** Null: no reply came. Returns whether the client may send the operation again. */
   learn(reply: Outcome | null): boolean;
-}
-
-export interface TrialScenario {
-  /** The name of the file with its text. */
-  readonly name: string;
-  /** Runs the scenario, and returns its messages as text. Throws `InvariantError` when a rule is broken. */
-  tell(): string;
 }

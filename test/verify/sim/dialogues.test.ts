@@ -1,13 +1,17 @@
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { leaderlessScenarios } from '../../../src/verify/sim/leaderless/scenarios.ts';
+import { singleLeaderScenarios } from '../../../src/verify/sim/single-leader/scenarios.ts';
 import { trials } from '../../../src/verify/sim/trials.ts';
+
+const scenariosByMode = { 'single-leader': singleLeaderScenarios, leaderless: leaderlessScenarios };
 
 /** `UPDATE_GOLDEN=1 npm run test:unit -- test/verify/sim/dialogues` writes them anew; read the difference as prose. */
 const update = process.env['UPDATE_GOLDEN'] === '1';
 
-describe.for(Object.entries(trials))('%s', ([mode, { scenarios }]) => {
+describe.for(Object.entries(scenariosByMode))('%s', ([mode, scenarios]) => {
   const folder = join(dirname(fileURLToPath(import.meta.url)), mode, 'golden');
 
   test.for(scenarios)('golden: $name', ({ name, tell }) => {
@@ -21,7 +25,7 @@ describe.for(Object.entries(trials))('%s', ([mode, { scenarios }]) => {
   });
 
   test('every golden dialogue has its scenario', () => {
-    const files = existsSync(folder) ? readdirSync(folder) : [];
+    const files = readdirSync(folder);
     expect(files.toSorted()).toEqual(scenarios.map(({ name }) => `${name}.txt`).toSorted());
   });
 });

@@ -3,8 +3,7 @@
  * with golden files. In that text, a "home" is a natural replica of a key.
  */
 import type { Outcome } from '../../../replication/requests/request.ts';
-import { type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
-import type { TrialScenario } from '../trial.ts';
+import { type Scenario, type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import { LeaderlessJudge } from './judge.ts';
 import { LeaderlessOperator } from './operator.ts';
@@ -134,7 +133,7 @@ const scenarios: readonly Scenario[] = [
   },
 ];
 
-export const leaderlessScenarios: readonly TrialScenario[] = scenarios.map((scenario) => ({
+export const leaderlessScenarios: readonly Scenario[] = scenarios.map((scenario) => ({
   name: scenario.name,
   tell() {
     const stage = leaderlessStage(scenario);

@@ -4,7 +4,6 @@ import { LeaderlessClient } from './client.ts';
 import { LeaderlessJudge } from './judge.ts';
 import { LeaderlessOperator } from './operator.ts';
 import { describeLeaderlessOptions, drawLeaderlessOptions, type LeaderlessSimOptions } from './options.ts';
-import { leaderlessScenarios } from './scenarios.ts';
 import { leaderlessWords } from './words.ts';
 import { runnableModes } from '../../../replication/replicas.ts';
 
@@ -12,7 +11,6 @@ import { runnableModes } from '../../../replication/replicas.ts';
 export const leaderlessTrial: Trial<LeaderlessStatus, LeaderlessSimOptions> = {
   mode: runnableModes.leaderless,
   words: leaderlessWords,
-  scenarios: leaderlessScenarios,
   nodeCounts: [1, 2, 3, 3, 3, 3, 4, 5, 6, 7],
   drawOptions: drawLeaderlessOptions,
   describeOptions: describeLeaderlessOptions,

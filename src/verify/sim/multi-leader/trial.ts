@@ -53,7 +53,6 @@ export const multiLeaderTrial: Trial<MultiLeaderStatus> = {
     },
   },
   words: new RegionWords(),
-  scenarios: [],
   nodeCounts: [1, 2, 2, 3, 3, 3, 3, 4, 4, 5],
   drawOptions: drawRegionOptions,
   describeOptions: () => [],

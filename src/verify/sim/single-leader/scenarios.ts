@@ -1,5 +1,5 @@
 /** Scripted runs that each show one behaviour of single-leader replication. Tests compare their text with golden files. */
-import type { TrialScenario } from '../trial.ts';
+import type { Scenario } from '../scenario-runner.ts';
 import { failoverScenarios } from './failover-scenarios.ts';
 import { singleLeaderStage, type SingleLeaderScenario } from './stage.ts';
 
@@ -233,7 +233,7 @@ const scenarios: readonly SingleLeaderScenario[] = [
   },
 ];
 
-export const singleLeaderScenarios: readonly TrialScenario[] = [...scenarios, ...failoverScenarios].map(
+export const singleLeaderScenarios: readonly Scenario[] = [...scenarios, ...failoverScenarios].map(
   (scenario) => ({
     name: scenario.name,
     tell() {

@@ -8,7 +8,6 @@ import {
   drawSingleLeaderOptions,
   type SingleLeaderSimOptions,
 } from './options.ts';
-import { singleLeaderScenarios } from './scenarios.ts';
 import { singleLeaderWords } from './words.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { must } from '../must.ts';
@@ -21,7 +20,6 @@ const electWithinMs = 20_000;
 export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions> = {
   mode: runnableModes['single-leader'],
   words: singleLeaderWords,
-  scenarios: singleLeaderScenarios,
   nodeCounts: [2, 3, 3, 3, 3, 4, 5, 5],
   drawOptions: drawSingleLeaderOptions,
   describeOptions: describeSingleLeaderOptions,
