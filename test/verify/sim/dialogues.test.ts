@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { leaderlessScenarios } from '../../../src/verify/sim/leaderless/scenarios.ts';
-import { singleLeaderScenarios } from '../../../src/verify/sim/single-leader/scenarios.ts';
+import { leaderlessScenarios } from './leaderless/scenarios.ts';
+import { singleLeaderScenarios } from './single-leader/scenarios.ts';
 import { trials } from '../../../src/verify/sim/trials.ts';
 
 const scenariosByMode = { 'single-leader': singleLeaderScenarios, leaderless: leaderlessScenarios };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../../../src/replication/requests/request.ts';
-import { singleLeaderStage } from '../../../../src/verify/sim/single-leader/stage.ts';
+import { singleLeaderStage } from './stage.ts';
 
 test('a longer timeout does not revive a lease while the followers still have the shorter one', () => {
   const stage = singleLeaderStage({

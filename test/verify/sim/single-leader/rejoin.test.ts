@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { singleLeaderStage } from '../../../../src/verify/sim/single-leader/stage.ts';
+import { singleLeaderStage } from './stage.ts';
 
 test.for([
   { rejoin: 'refuse', keptOut: true, received: { epoch: { number: 1 } } },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../../src/replication/node-id.ts';
-import { singleLeaderStage, type SingleLeaderStage } from '../../../../src/verify/sim/single-leader/stage.ts';
+import { singleLeaderStage, type SingleLeaderStage } from './stage.ts';
 
 function promote(stage: SingleLeaderStage, node: NodeId, number: number): void {
   stage.command(node, { kind: 'promote', epoch: { number, disk: diskOf(node) } });

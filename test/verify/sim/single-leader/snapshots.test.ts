@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LinkConditions } from '../../../../src/model/fault-params.ts';
 import type { ModeOptions } from '../../../../src/replication/protocol.ts';
-import { singleLeaderStage, type SingleLeaderStage } from '../../../../src/verify/sim/single-leader/stage.ts';
+import { singleLeaderStage, type SingleLeaderStage } from './stage.ts';
 
 /** n3 is down while the others take 200 KB. */
 function missWrites(options: ModeOptions = {}): SingleLeaderStage {

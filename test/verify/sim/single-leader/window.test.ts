@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { singleLeaderStage, type SingleLeaderStage } from '../../../../src/verify/sim/single-leader/stage.ts';
+import { singleLeaderStage, type SingleLeaderStage } from './stage.ts';
 
 function held(): SingleLeaderStage {
   const stage = singleLeaderStage({

@@ -3,14 +3,14 @@
  *     303  n1 → n2     append 1@n1/3 (x=1) after 1@n1/2
  * A scenario puts its explanations between these lines. Tests compare the text with golden files.
  */
-import type { LinkEndpoint } from '../../model/link-endpoint.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import type { Message } from '../../replication/protocol.ts';
-import type { FrameStatus, Sender } from './connection.ts';
-import type { Turn } from './turn.ts';
-import type { Scheduler } from './scheduler.ts';
-import type { SimWords } from './words.ts';
-import type { Watcher } from './watcher.ts';
+import type { LinkEndpoint } from '../../../src/model/link-endpoint.ts';
+import type { NodeId } from '../../../src/replication/node-id.ts';
+import type { Message } from '../../../src/replication/protocol.ts';
+import type { FrameStatus, Sender } from '../../../src/verify/sim/connection.ts';
+import type { Turn } from '../../../src/verify/sim/turn.ts';
+import type { Scheduler } from '../../../src/verify/sim/scheduler.ts';
+import type { SimWords } from '../../../src/verify/sim/words.ts';
+import type { Watcher } from '../../../src/verify/sim/watcher.ts';
 
 const width = 78;
 

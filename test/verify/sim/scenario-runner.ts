@@ -3,18 +3,18 @@
  * such as `begin(); kill('n3'); put('n1', 'x', '1'); run(50)` leaves a transcript of all messages in `dialogue`. The
  * rules of the mode are checked after every turn, as in a random run.
  */
-import { InvariantError } from '../../lib/assert.ts';
-import type { FaultParams } from '../../faults/fault.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import type { ModeOptions, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
-import type { Outcome, Request } from '../../replication/requests/request.ts';
+import { InvariantError } from '../../../src/lib/assert.ts';
+import type { FaultParams } from '../../../src/faults/fault.ts';
+import type { NodeId } from '../../../src/replication/node-id.ts';
+import type { ModeOptions, OperatorCommand, ReplicaStatus } from '../../../src/replication/protocol.ts';
+import type { Outcome, Request } from '../../../src/replication/requests/request.ts';
 import { Dialogue } from './dialogue.ts';
-import { HostRules } from './host-rules.ts';
-import { createMemoryStore } from './memory-store.ts';
-import type { Operator } from './operator.ts';
-import type { Trial, TrialJudge } from './trial.ts';
-import { operationWords } from './words.ts';
-import { World } from './world.ts';
+import { HostRules } from '../../../src/verify/sim/host-rules.ts';
+import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
+import type { Operator } from '../../../src/verify/sim/operator.ts';
+import type { Trial, TrialJudge } from '../../../src/verify/sim/trial.ts';
+import { operationWords } from '../../../src/verify/sim/words.ts';
+import { World } from '../../../src/verify/sim/world.ts';
 
 export interface Scenario {
   /** The name of the file with its text. */

@@ -1,5 +1,5 @@
 /** Scripted runs that each show one rule of elections under `failover=quorum`. `say` adds the explanation to their text. */
-import { diskOf, type NodeId } from '../../../replication/node-id.ts';
+import { diskOf, type NodeId } from '../../../../src/replication/node-id.ts';
 import type { SingleLeaderScenario, SingleLeaderStage } from './stage.ts';
 
 const three = ['n1', 'n2', 'n3'] as const;

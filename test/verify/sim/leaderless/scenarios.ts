@@ -2,13 +2,13 @@
  * Scripted runs that each show one behaviour of leaderless replication, such as read repair. Tests compare their text
  * with golden files. In that text, a "home" is a natural replica of a key.
  */
-import type { Outcome } from '../../../replication/requests/request.ts';
+import type { Outcome } from '../../../../src/replication/requests/request.ts';
 import { type Scenario, type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
-import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
-import { LeaderlessJudge } from './judge.ts';
-import { LeaderlessOperator } from './operator.ts';
-import { leaderlessWords } from './words.ts';
-import { runnableModes } from '../../../replication/replicas.ts';
+import type { LeaderlessStatus } from '../../../../src/replication/leaderless/status.ts';
+import { LeaderlessJudge } from '../../../../src/verify/sim/leaderless/judge.ts';
+import { LeaderlessOperator } from '../../../../src/verify/sim/leaderless/operator.ts';
+import { leaderlessWords } from '../../../../src/verify/sim/leaderless/words.ts';
+import { runnableModes } from '../../../../src/replication/replicas.ts';
 
 type LeaderlessStage = ScenarioRunner<LeaderlessStatus, LeaderlessOperator>;
 

@@ -2,12 +2,12 @@
  * Sets up a scenario: a scripted single-leader run. Its `play` function kills nodes and sends requests through a
  * "stage".
  */
-import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
+import type { SingleLeaderStatus } from '../../../../src/replication/single-leader/status.ts';
 import { ScenarioRunner, type ScenarioCluster } from '../scenario-runner.ts';
-import { SingleLeaderJudge } from './judge.ts';
-import { SingleLeaderOperator } from './operator.ts';
-import { singleLeaderWords } from './words.ts';
-import { runnableModes } from '../../../replication/replicas.ts';
+import { SingleLeaderJudge } from '../../../../src/verify/sim/single-leader/judge.ts';
+import { SingleLeaderOperator } from '../../../../src/verify/sim/single-leader/operator.ts';
+import { singleLeaderWords } from '../../../../src/verify/sim/single-leader/words.ts';
+import { runnableModes } from '../../../../src/replication/replicas.ts';
 
 export type SingleLeaderStage = ScenarioRunner<SingleLeaderStatus, SingleLeaderOperator>;
 
