@@ -13,6 +13,7 @@ const expected = 'it needs a sender and a receiver, such as n1:n2';
 export const cut: FlowFaultKind<'cut'> = {
   kind: 'cut',
   on: 'flow',
+  breaksLinks: true,
   summary: 'Block messages from one node to another, in one direction only.',
   usage: 'cut n1:n2',
   counts: cutCounts,

@@ -70,6 +70,8 @@ export type FlowCount = 'lost' | 'duplicated' | 'reordered' | 'stalled' | 'reset
 /** A kind of fault on links. The proxy and the simulator apply the same verdict. */
 export interface FlowFaultKind<K extends FlowFaultName> extends FaultDefinition<ParamsOf<K>> {
   readonly on: 'flow';
+  /** True: nothing passes the links that it hits, as in a partition. False: traffic passes, but late or with losses. */
+  readonly breaksLinks: boolean;
   counts(params: ParamsOf<K>): readonly FlowCount[];
   verdict(params: ParamsOf<K>, flow: Flow): FlowVerdict;
 }

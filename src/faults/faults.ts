@@ -60,7 +60,7 @@ export function judgeFlow(faults: readonly ActiveFault[], flow: Flow, base: Flow
     const kind = kindOf(params);
     const verdict = kind.on === 'flow' ? kind.verdict(params as never, flow) : 'pass';
     if (verdict === 'reset') resets.push(id);
-    else if (verdict === 'hold' && flow.cutsDrop === true && params.kind !== 'lag') shape.push(dropAll(id));
+    else if (verdict === 'hold' && flow.cutsDrop === true) shape.push(dropAll(id));
     else if (verdict === 'hold') holds.push(id);
     else if (verdict !== 'pass') shape.push({ by: id, ...verdict });
   }
@@ -153,6 +153,14 @@ export function outlineFault(text: string): { readonly kind: string; readonly gr
   // `n1` in the pattern of a trap is no node.
   if (kind === 'trap') return { kind, groups: [[]] };
   return { kind, groups: [first, ...others].map((words) => words.filter(isNodeName)) };
+}
+
+/** Whether the fault with this text, such as `isolate n3`, lets nothing pass the links that it hits. */
+export function breaksLinks(text: string): boolean {
+  const name = outlineFault(text).kind;
+  return Object.values(faultKinds).some(
+    (kind) => kind.kind === name && kind.on === 'flow' && kind.breaksLinks,
+  );
 }
 
 export interface Added {

@@ -9,6 +9,7 @@ import type { NodeId } from '../replication/node-id.ts';
 export const isolate: FlowFaultKind<'isolate'> = {
   kind: 'isolate',
   on: 'flow',
+  breaksLinks: true,
   summary: 'Partition one node from the others; clients can still reach it.',
   usage: 'isolate n1',
   counts: cutCounts,

@@ -18,6 +18,7 @@ export const longestLagMs = 3_600_000;
 export const lag: FlowFaultKind<'lag'> = {
   kind: 'lag',
   on: 'flow',
+  breaksLinks: false,
   summary: 'Make followers apply each write late, or not at all.',
   usage: 'lag n2 50ms',
   counts: () => [],

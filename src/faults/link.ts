@@ -35,6 +35,7 @@ const flags = [
 export const link: FlowFaultKind<'link'> = {
   kind: 'link',
   on: 'flow',
+  breaksLinks: false,
   summary: 'Delay, throttle, drop, duplicate or reorder messages on a link.',
   usage: 'link n1:n2 --delay 50ms',
   counts: () => ['lost', 'duplicated', 'reordered', 'stalled'],

@@ -16,6 +16,7 @@ type Groups = ParamsOf<'partition'>['groups'];
 export const partition: FlowFaultKind<'partition'> = {
   kind: 'partition',
   on: 'flow',
+  breaksLinks: true,
   summary: 'Partition the network into groups of nodes.',
   usage: 'partition n1,n2/n3',
   counts: cutCounts,

@@ -3,7 +3,9 @@ import { clientEndpoint, type LinkEndpoint } from '../../src/model/link-endpoint
 import type { ActiveFault, FaultParams } from '../../src/faults/fault.ts';
 import {
   addFault,
+  breaksLinks,
   countsOf,
+  faultKinds,
   judgeFlow,
   listFaultsOn,
   paramsOf,
@@ -15,6 +17,10 @@ import { active, cutText, faultText, flows, held, nodes, parsed, partitionText }
 import { fc } from '../support/property.ts';
 
 describe('verdicts', () => {
+  test.for(Object.values(faultKinds))('$kind is said to break links only if it holds a flow', ({ usage }) => {
+    expect(breaksLinks(usage)).toBe(held(usage).length > 0);
+  });
+
   test('cut n1:n2 holds forward of link n1:n2 and back of link n2:n1, and nothing else', () => {
     expect(held('cut n1:n2')).toEqual(['n1>n2 on n1:n2', 'n1>n2 on n2:n1']);
   });

@@ -5,7 +5,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import { count } from '../../lib/text.ts';
 import type { Style } from '../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
-import { outlineFault } from '../../faults/faults.ts';
+import { breaksLinks } from '../../faults/faults.ts';
 import type { TrapView } from '../../model/commit.ts';
 import { describeTrapState, listTrapBlindSpots } from '../../model/trap-words.ts';
 
@@ -53,8 +53,6 @@ export function replacedText(replaced: readonly EndedFault[]): string {
     .join('');
 }
 
-const holding = ['partition', 'cut', 'isolate'];
-
 /** The effects of a fault (`text`, as it was typed) until its end. */
 export function effectText(hit: HitView, text: string, trap?: TrapView): string {
   if (trap !== undefined)
@@ -68,7 +66,7 @@ export function effectText(hit: HitView, text: string, trap?: TrapView): string 
     ...(closedPorts > 0 ? [`closed ${count(closedPorts, 'port')} to clients`] : []),
   ];
   if (endings.length > 0) return `it ${endings.join(' and ')}`;
-  const isHeld = holding.includes(outlineFault(text).kind) && !('custom' in hit.byClass);
+  const isHeld = breaksLinks(text) && !('custom' in hit.byClass);
   // A node resends a write until it is acknowledged, so a few writes make many messages.
   const retries = isHeld && hit.payload > 1 && !('chunk' in hit.byClass) ? ' (with retries)' : '';
   return `it ${isHeld ? 'held back' : 'affected'} ${hitText(hit)}${retries}`;

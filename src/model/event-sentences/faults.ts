@@ -7,7 +7,8 @@ import { sayCount, sayIf, sayNames, sayTime, type EventSentences, type EventWord
 import { customMode } from '../../replication/custom/mode.ts';
 
 interface FaultWords {
-  readonly noun: string;
+  /** A `partition` or a `cut` is said to have "held back" messages, and any other `fault` to have "affected" them. */
+  readonly noun: 'partition' | 'cut' | 'trap' | 'fault';
   /** The effect of the fault, from the words that follow its name in a command. */
   did(target: string, options: readonly string[]): string;
 }

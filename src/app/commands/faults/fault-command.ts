@@ -11,7 +11,7 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import type { FaultKindName, FaultParams, ParamsOf } from '../../../faults/fault.ts';
 import { regionNames } from '../../../model/regions.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { faultKinds, parseFault } from '../../../faults/faults.ts';
+import { breaksLinks, faultKinds, formatFault, parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
@@ -160,6 +160,7 @@ function doneText({ cutsDrop }: Engine, fault: FaultParams, answer: Methods['fau
   const connections = count(answer.connections, 'connection');
   if ('reset' in fault) return `it resets ${connections}, and refuses new ones`;
   if (fault.kind === 'link') return `it ${linkVerb(fault)} ${links}`;
+  if (!breaksLinks(formatFault(fault))) return `it affects ${links}`;
   if (cutsDrop === undefined) return `it holds back all messages on ${links}`;
   return listEndpoints(fault).some(isClientEndpoint)
     ? `on ${links}, it holds back the messages of clients, and drops those between nodes`
