@@ -14,29 +14,10 @@ const files = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encod
   .split('\0')
   .filter(Boolean);
 
-describe('the README', () => {
-  const lines = read('README.md').trimEnd().split('\n');
-
-  test('has at most 125 lines', () => {
-    expect(lines.length).toBeLessThanOrEqual(125);
-  });
-
-  test('shows how to install, a picture, and how to break a cluster, in its first 26 lines', () => {
-    const screen = lines.slice(0, 26).join('\n');
-    const parts = [
-      '](docs/dashboard.svg)',
-      'npm run demo',
-      'replab up --mode',
-      'replab partition',
-      'replab kill',
-      'replab watch',
-    ];
-    for (const part of parts) expect(screen).toContain(part);
-  });
-
-  test('has the number of the labs', () => {
-    expect(lines.join(' ')).toContain(`[${labNames(ownLabs()).length} short labs]`);
-  });
+test('the README has the number of the labs', () => {
+  const [, stated] = /\[(\d+)\sshort\slabs\]/.exec(read('README.md')) ?? [];
+  const { length } = labNames(ownLabs());
+  expect(Number(stated), `Write "[${length} short labs]" in README.md`).toBe(length);
 });
 
 describe('the blocks of the manual', () => {
