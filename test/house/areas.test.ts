@@ -14,8 +14,10 @@ function findAreas(file: string, fullName: string): readonly string[] {
 }
 
 test('each test is in an area, whatever its name', () => {
-  for (const name of [...areaNames, 'two\nlines', 'Redis and etcd'])
-    expect(paths.filter((path) => findAreas(path, name).length === 0)).toEqual([]);
+  for (const name of [...areaNames, 'two\nlines', 'Redis and etcd']) {
+    const homeless = paths.filter((path) => findAreas(path, name).length === 0);
+    expect(homeless, 'Give each file an area in .config/test/areas.ts').toEqual([]);
+  }
 });
 
 test.for([
@@ -23,15 +25,24 @@ test.for([
   ['drivers on mysql MariaDB Connector/J', 'mysql'],
   ['on replab', 'core'],
 ] as const)('in a mixed file, "%s" belongs to %s', ([name, area]) => {
-  expect(findAreas('test/e2e/engines/conformance.test.ts', name)).toEqual([area]);
+  expect(
+    findAreas('test/e2e/engines/conformance.test.ts', name),
+    'Keep this file in `mixedFiles` of .config/test/areas.ts',
+  ).toEqual([area]);
 });
 
 test('a glob that matches no file is an error', () => {
-  expect(() => checkAreas(paths)).not.toThrow();
+  expect(() => checkAreas(paths), 'Correct or remove the glob in .config/test/areas.ts').not.toThrow();
   expect(() => checkAreas(paths.filter((path) => path !== 'test/e2e/drill.test.ts'))).toThrow('e2e/drill');
 });
 
 test('the released interface is tested in each area that can break it', () => {
   const found = findAreas('test/releases/interface.test.ts', 'postgres: a released project');
-  expect(found).toEqual(['course', 'programs', 'challenges', 'postgres', 'core']);
+  expect(found, 'List test/releases/interface.test.ts in these areas of .config/test/areas.ts').toEqual([
+    'course',
+    'programs',
+    'challenges',
+    'postgres',
+    'core',
+  ]);
 });

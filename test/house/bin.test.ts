@@ -109,12 +109,18 @@ test('without a build, the command and the library say what to do', async () => 
 test('bin/library.mjs has all that the library exports', async () => {
   const listExports = async (path: string): Promise<string[]> =>
     Object.keys((await import(join(root, path))) as object).toSorted();
-  expect(await listExports('bin/library.mjs')).toEqual(await listExports('dist/library.js'));
+  expect(
+    await listExports('bin/library.mjs'),
+    'Repeat each export of the library in bin/library.mjs',
+  ).toEqual(await listExports('dist/library.js'));
 });
 
 // With a bare major version, setup-node may take an older release from the runner's cache.
 test('each workflow asks for a Node.js that is new enough', async () => {
   const args = ['grep', '-hoE', 'node-version: [^ ]+', '--', '.github', 'README.md', 'docs'];
   const { stdout } = await execa('git', args, { cwd: root, lines: true });
-  expect(new Set(stdout)).toEqual(new Set([`node-version: ^${minNodeVersion}`]));
+  expect(
+    new Set(stdout),
+    `Write \`node-version: ^${minNodeVersion}\` in .github/, README.md and docs/`,
+  ).toEqual(new Set([`node-version: ^${minNodeVersion}`]));
 });

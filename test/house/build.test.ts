@@ -49,10 +49,16 @@ describe('notices', () => {
 
   test('those of dist/ have a nested package, a NOTICE, and a text that its package lacks', () => {
     const notices = readBuilt('licenses.txt');
-    expect(notices).toMatch(/^signal-exit \S+ \(ISC\)\n\nThe ISC License/m);
-    expect(notices).toContain('Lodash');
-    expect(notices).toMatch(/^jsonata .*\n\n© Copyright IBM/m);
-    expect(notices).toMatch(/^yoga-layout .*\n\nMIT License\n\nCopyright \(c\) Meta.*\n\nPermission/m);
+    const missing = [
+      /^signal-exit \S+ \(ISC\)\n\nThe ISC License/m,
+      /Lodash/,
+      /^jsonata .*\n\n© Copyright IBM/m,
+      /^yoga-layout .*\n\nMIT License\n\nCopyright \(c\) Meta.*\n\nPermission/m,
+    ].filter((notice) => !notice.test(notices));
+    expect(
+      missing,
+      'Correct .config/notices.ts, or name another package here if this one has left dist/',
+    ).toEqual([]);
   });
 });
 
@@ -62,8 +68,12 @@ test('only the chunks have execa, and the node has no valibot', () => {
     scripts
       .filter((file) => readBuilt(file).includes(`// node_modules/${name}/`))
       .map((file) => file.split('-')[0]!);
-  expect(holding('execa')).toEqual(['chunks']);
-  expect(holding('valibot')).toEqual(['chunks', 'load', 'supervisor']);
+  expect(holding('execa'), 'Keep execa external in .config/precompiled/build.ts').toEqual(['chunks']);
+  expect(holding('valibot'), 'Remove the import that brings valibot into the other process').toEqual([
+    'chunks',
+    'load',
+    'supervisor',
+  ]);
 });
 
 // V8 rejects bytecode without a word, and every cluster would only start more slowly.
@@ -79,7 +89,8 @@ test.for([
     };
     import(process.argv[1]);`;
   const args = [...flags, '--eval', spy, join(root, 'dist', `${name}.js`)];
-  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('false\n');
+  const isRejected = execFileSync(process.execPath, args, { encoding: 'utf8' });
+  expect(isRejected, 'Give the process its flags of V8 in .config/precompiled/processes.ts').toBe('false\n');
 });
 
 test('damaged bytecode is not used', () => {
@@ -97,5 +108,8 @@ test('damaged bytecode is not used', () => {
 });
 
 test('the package has a bundled dependency, which a global install from git needs: see .config/prepare.sh', () => {
-  expect(Object.keys(manifest.dependencies)).toContain(manifest.bundleDependencies[0]);
+  expect(
+    Object.keys(manifest.dependencies),
+    'Name one of the `dependencies` in `bundleDependencies` of package.json',
+  ).toContain(manifest.bundleDependencies[0]);
 });

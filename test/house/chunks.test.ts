@@ -216,11 +216,19 @@ describe('the cache of bytecode', () => {
     );
     const { ino } = statSync(file);
     const { stderr } = await execa(process.execPath, args, { env });
-    expect(statSync(file).ino).toBe(ino);
-    expect(stderr).toContain('NativeModule zlib');
-    expect(stderr).not.toMatch(
-      /NativeModule (?:crypto|child_process|tls)$|\/(?:pg|mysql2|marked)\/|source-lines/m,
+    expect(statSync(file).ino, 'Find out why the second run has rewritten the bytecode of the first').toBe(
+      ino,
     );
+    const loaded = stderr.split('\n');
+    expect(
+      loaded.filter((name) => name === 'NativeModule zlib'),
+      'Name another module that each command loads',
+    ).toHaveLength(1);
+    const slow = /NativeModule (?:crypto|child_process|tls)$|\/(?:pg|mysql2|marked)\/|source-lines/;
+    expect(
+      loaded.filter((name) => slow.test(name)),
+      'Import these lazily, or list their importer under `deferred` in .config/build.ts',
+    ).toEqual([]);
   });
 });
 
@@ -228,7 +236,8 @@ test('the library starts without the drivers of PostgreSQL and MariaDB', async (
   const script = `require('./dist/library.js'); Object.keys(require.cache).join('\\n')`;
   const { stdout } = await execa(process.execPath, ['--print', script], { cwd: root });
   expect(stdout).toContain('dist/library.js');
-  expect(stdout).not.toMatch(/\/(?:pg|mysql2)\//);
+  const drivers = new Set(stdout.match(/(?<=\/)(?:pg|mysql2)(?=\/)/g));
+  expect([...drivers], 'Load these drivers with `await import()` where they are used').toEqual([]);
 });
 
 describe('the library in a test runner', () => {

@@ -39,7 +39,10 @@ function startRun(args: readonly string[], scripts: Readonly<Record<string, stri
   };
   for (const [path, script] of Object.entries(standIns)) write(path, `#!/bin/sh\n${script}\n`);
   const original = readFileSync(join(root, '.ci/run'), 'utf8');
-  expect(original).toContain('policy=/usr/sbin/policy-rc.d\n');
+  if (!original.includes('policy=/usr/sbin/policy-rc.d\n'))
+    throw new Error(
+      'Adapt this test to the path of policy-rc.d in .ci/run, or it would write the real file.',
+    );
   write('.ci/run', original.replace('/usr/sbin/policy-rc.d', policy).replace('/usr/bin/python3', 'python3'));
   write('calls', '');
   mkdirSync(join(clone, '.config/test'));
@@ -63,7 +66,9 @@ test.for(['postgress', 'core cor', 'full core', ''])(
   async (line) => {
     const { run, readCalls, readOutput } = startRun(line.split(' '));
     expect((await run).exitCode).toBe(3);
-    expect(readOutput()).toContain(`The areas are: ${areaNames.join(', ')}\n`);
+    expect(readOutput(), 'Make .ci/run list the areas of .config/test/areas.ts').toContain(
+      `The areas are: ${areaNames.join(', ')}\n`,
+    );
     expect(readCalls()).toEqual([]);
   },
 );
@@ -106,7 +111,7 @@ test.for([
   expect((await run).exitCode).toBe(exit);
   const [previous, stateHome] = readCalls().slice(-2);
   expect(previous).toBe('ending');
-  expect(existsSync(stateHome!)).toBe(false);
+  expect(existsSync(stateHome!), 'Make .ci/run remove its state directory after a signal').toBe(false);
 });
 
 test.runIf(installed(['setsid'], 'apt install util-linux'))(
@@ -124,6 +129,6 @@ test.runIf(installed(['setsid'], 'apt install util-linux'))(
 
     expect((await run).exitCode).toBe(143);
     expect(readCalls().slice(2)).toEqual(['setup ended', 'policy-rc.d']);
-    expect(existsSync(policy)).toBe(false);
+    expect(existsSync(policy), 'Make .ci/run remove its policy-rc.d after a signal').toBe(false);
   },
 );

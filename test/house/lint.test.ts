@@ -36,26 +36,38 @@ describe('lint', () => {
   const found = lint(dir);
 
   test.for(breaches)('$rule bites', ({ rule, path }) => {
-    expect(found.get(path) ?? []).toContain(rule);
+    expect(
+      found.get(path) ?? [],
+      'Switch the rule on in .oxlintrc.json, or correct its breach in test/house/planted.ts',
+    ).toContain(rule);
   });
 
   test.for(globals)('no pure folder uses $name', ({ path }) => {
-    expect(found.get(path) ?? []).toContain('no-restricted-globals');
+    expect(
+      found.get(path) ?? [],
+      'Apply `no-restricted-globals` of .oxlintrc.json to src/replication/',
+    ).toContain('no-restricted-globals');
   });
 
   test('a clean file has no finding', () => {
-    expect(found.get(clean.path) ?? []).toEqual([]);
+    expect(found.get(clean.path) ?? [], 'Make `clean` in this file obey these rules').toEqual([]);
   });
 
   test('every rule switched on by name has its planted breach', () => {
     const on = [lintConfig, ...lintConfig.overrides].flatMap(({ rules }) =>
       Object.keys(rules).filter((rule) => rules[rule] !== 'off'),
     );
-    expect(Object.keys(planted).toSorted()).toEqual([...new Set(on)].toSorted());
+    expect(
+      Object.keys(planted).toSorted(),
+      'Give each rule of .oxlintrc.json, and no other, a breach in test/house/planted.ts',
+    ).toEqual([...new Set(on)].toSorted());
   });
 
   test('the rules of pure folders hold in every pure folder', () => {
-    expect(pureLint.files).toEqual([`src/{${pureNames.toSorted().join(',')}}/**`]);
+    expect(
+      pureLint.files,
+      'List the pure folders of test/house/folders.ts in the override of .oxlintrc.json',
+    ).toEqual([`src/{${pureNames.toSorted().join(',')}}/**`]);
   });
 });
 
@@ -74,17 +86,24 @@ describe('types of pure folders', () => {
   const faulty = typeErrors(dir, '.config/tsconfig.pure.json');
 
   test.for(files)('$name does not exist for the compiler', ({ path }) => {
-    expect(faulty).toContain(path);
+    expect(faulty, 'Keep the types of Node.js and of the DOM out of .config/tsconfig.pure.json').toContain(
+      path,
+    );
   });
 
   test('a clean file compiles, and with the platform all of them do', () => {
-    expect(faulty).not.toContain(clean.path);
-    expect(typeErrors(dir, 'tsconfig.json')).toEqual([]);
+    expect(faulty, 'Correct .config/tsconfig.pure.json, which rejects plain code').not.toContain(clean.path);
+    expect(
+      typeErrors(dir, 'tsconfig.json'),
+      'Make the snippets of `platform` compile with tsconfig.json',
+    ).toEqual([]);
   });
 
   test('every pure folder is compiled so', () => {
     const { include } = readJsonc('.config/tsconfig.pure.json') as { include: string[] };
-    expect(include).toEqual(pureNames.toSorted().map((name) => `../src/${name}`));
+    expect(include, 'List the pure folders of test/house/folders.ts in .config/tsconfig.pure.json').toEqual(
+      pureNames.toSorted().map((name) => `../src/${name}`),
+    );
   });
 });
 
@@ -118,7 +137,10 @@ describe('facts of errors', () => {
 
   test.for(Object.keys(uses))('a %s compiles only with a fact of its error', (name) => {
     const refused = faulty.filter((path) => path.startsWith(`src/${name}/`));
-    expect(refused).toEqual([`src/${name}/kye.ts`, `src/${name}/selector.ts`]);
+    expect(
+      refused,
+      'Adapt the snippet in `uses`, or restore the check in src/cluster/control/errors/facts.ts',
+    ).toEqual([`src/${name}/kye.ts`, `src/${name}/selector.ts`]);
   });
 });
 

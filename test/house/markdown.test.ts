@@ -20,6 +20,11 @@ test('the README has the number of the labs', () => {
   expect(Number(stated), `Write "[${length} short labs]" in README.md`).toBe(length);
 });
 
+/** A block of a page in one line: `docs/ci.md: replab up`. */
+function nameBlock({ page, text }: { readonly page: string; readonly text: string }): string {
+  return `${page}: ${text.split('\n', 1)[0]}`;
+}
+
 describe('the blocks of the manual', () => {
   const pages = files.filter((path) => /^(README\.md|docs\/)/.test(path));
   const blocks = pages.flatMap((page) => listFencedBlocks(page).map((block) => ({ page, ...block })));
@@ -28,7 +33,8 @@ describe('the blocks of the manual', () => {
   test('name their language, so that no sample of output escapes its test', () => {
     const known =
       'bash sh text console plain markdown yaml json ini diff js ts python go java php ruby'.split(' ');
-    expect(blocks.filter(({ language }) => !known.includes(language))).toEqual([]);
+    const unnamed = blocks.filter(({ language }) => !known.includes(language)).map(nameBlock);
+    expect(unnamed, `Give each block one of these languages: ${known.join(', ')}`).toEqual([]);
   });
 
   test('that remove a cluster, and those that start it, give it a name of its own', () => {
@@ -40,10 +46,13 @@ describe('the blocks of the manual', () => {
         if (/replab up\b/.test(text)) starting = text;
         if (!/replab down\b(?!.* -c )/.test(text)) continue;
         const isNamed = [starting, text].every((one) => one.startsWith('export REPLAB_CLUSTER=example\n'));
-        if (!isNamed || !text.endsWith('unset REPLAB_CLUSTER\n')) unsafe.push(`${page}: ${text}`);
+        if (!isNamed || !text.endsWith('unset REPLAB_CLUSTER\n')) unsafe.push(nameBlock({ page, text }));
       }
     }
-    expect(unsafe).toEqual([]);
+    expect(
+      unsafe,
+      'Begin this block and the one with `replab up` with `export REPLAB_CLUSTER=example`, and end this one with `unset REPLAB_CLUSTER`',
+    ).toEqual([]);
   });
 
   test('each sample of output is named by a test', () => {
@@ -51,12 +60,17 @@ describe('the blocks of the manual', () => {
       ...text.replaceAll(/^ *\/\/.*/gm, '').matchAll(/\b(?:expect|find)Sample\(\s*'([^']+)',\s*'([^']+)'/g),
     ]);
     const tested = new Set(calls.map(([, page, marker]) => findSample(page!, marker!)));
-    expect(tested.size).toBeGreaterThan(10);
-    expect(samples.filter(({ text }) => !tested.has(text))).toEqual([]);
+    expect(tested.size, 'Adapt the pattern above to the calls of `expectSample`').toBeGreaterThan(10);
+    const untested = samples.filter(({ text }) => !tested.has(text)).map(nameBlock);
+    expect(
+      untested,
+      'Check each sample against a real run with `expectSample` of test/house/samples.ts',
+    ).toEqual([]);
   });
 
   test('no line of a sample begins with an ellipsis in place of its verdict', () => {
-    expect(samples.filter(({ text }) => /^ *… *\S/m.test(text))).toEqual([]);
+    const shortened = samples.filter(({ text }) => /^ *… *\S/m.test(text)).map(nameBlock);
+    expect(shortened, 'Write out the beginning of each line that begins with `…`').toEqual([]);
   });
 
   test('have only command lines that replab accepts', async () => {
@@ -70,8 +84,8 @@ describe('the blocks of the manual', () => {
       const fault = split.type === 'words' ? await lineFault(split.words.map(({ text }) => text)) : null;
       if (fault !== null) refused.push(`${command}: ${fault}`);
     }
-    expect(commands.length).toBeGreaterThan(50);
-    expect(refused).toEqual([]);
+    expect(commands.length, 'Adapt the pattern above to the command lines of the manual').toBeGreaterThan(50);
+    expect(refused, 'Correct these command lines in README.md or docs/').toEqual([]);
   });
 });
 
@@ -81,16 +95,21 @@ test('the check of transcripts finds a line that has changed or moved', () => {
 
 describe('Markdown files', () => {
   test('have no relative link that leads nowhere, or out of the package', () => {
-    expect(files.length).toBeGreaterThan(100);
-    expect(files.flatMap((path) => brokenLinks(path, read(path)).map((to) => `${path}: ${to}`))).toEqual([]);
+    expect(files.length, 'Run this test in a git clone').toBeGreaterThan(100);
+    const broken = files.flatMap((path) => brokenLinks(path, read(path)).map((to) => `${path}: ${to}`));
+    expect(
+      broken,
+      'Link to a file and a heading that exist; a page of the package may link only into the package',
+    ).toEqual([]);
   });
 
   test('link each page of the manual from a page other than the index', () => {
     const index = 'docs/README.md';
     const pages = files.filter((path) => /^docs\/(?!site\/)/.test(path) && path !== index);
     const linked = new Set(['README.md', ...pages].flatMap(listLinkedFiles));
-    expect(pages).toContain('docs/challenges/one-node.md');
-    expect(pages.filter((page) => !linked.has(page))).toEqual([]);
+    expect(pages, 'Name another page of a subfolder of docs/ here').toContain('docs/challenges/one-node.md');
+    const orphans = pages.filter((page) => !linked.has(page));
+    expect(orphans, 'Link each page from another page where a reader needs it').toEqual([]);
   });
 
   test('the check of links finds a missing file, picture or heading, and ignores code and other sites', () => {

@@ -147,7 +147,9 @@ describe('the stress run', () => {
 
   test('finds the tests of a lab by its whole name', () => {
     const { files, names } = chooseSuite(['stress', join(root, 'labs/failover.md')]).parts[0]!;
-    expect(files).toContain('test/e2e/own-labs/single-leader.test.ts');
+    expect(files, 'Name the test file that runs labs/failover.md here').toContain(
+      'test/e2e/own-labs/single-leader.test.ts',
+    );
     const titles = ['failover > holds', 'on redis > failover', 'failover-timeout > holds'];
     expect(titles.filter((title) => names!.test(title))).toEqual(titles.slice(0, 2));
   });
