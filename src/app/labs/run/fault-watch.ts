@@ -1,5 +1,5 @@
 import type { FaultView, HitView, LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { faultKinds } from '../../../faults/faults.ts';
+import { breaksLinks, faultKinds } from '../../../faults/faults.ts';
 import type { CommandEnding } from '../../cli/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 
@@ -9,9 +9,6 @@ export interface Injected {
   readonly text: string;
   readonly line: number;
 }
-
-/** The faults that break links. */
-const linkBreakers = /^(partition|cut|isolate) /;
 
 const writeCommands = ['put', 'del', 'incr', 'cas', 'edit', 'sql', 'load'];
 
@@ -42,7 +39,7 @@ export class FaultWatch {
 
   /** Whether `recordSnapshot` has to be called before each command. */
   watchesLinks(): boolean {
-    return this.missed().some(({ text }) => linkBreakers.test(text));
+    return this.missed().some(({ text }) => breaksLinks(text));
   }
 
   /** Whether the active faults have to be read before this command, because it may end them. */
