@@ -106,7 +106,10 @@ export const folders: Readonly<Record<string, Folder>> = {
     packages: ['valibot', 'yaml'],
   },
   'app/report': { from: ['app/report/page', 'cluster/recording', 'cluster/load', ...onClusters, ...records] },
-  'app/report/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
+  'app/report/page': {
+    from: ['cluster/os', 'lib'],
+    packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'],
+  },
   'app/cli': {
     from: ['app/text', 'engines', 'cluster/client', ...clusterBase, 'verify/workloads', ...model],
     packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer'],

@@ -21,14 +21,13 @@ test.for([
   `const PATH = join(root, 'bin');`,
   `import { copyPackage } from 'ROOT/test/support/copy-package.ts';`,
   `import { a } from 'ROOT/bin/library.mjs';`,
-  `await import('ROOT/src/engines/replab/hosting.ts');`,
 ])('a build precedes a test that reaches %s', (code) => {
   expect(needsBuildWith(code)).toBe(true);
 });
 
 test.for([
   `import { ReplabError } from 'ROOT/src/cluster/control/errors/errors.ts';`,
-  `import type { A } from 'ROOT/src/engines/replab/hosting.ts';`,
+  `import { a } from 'ROOT/src/engines/replab/hosting.ts';`,
   '// It reads nothing in `dist/`.',
 ])('no build precedes a test that reaches only %s', (code) => {
   expect(needsBuildWith(code)).toBe(false);

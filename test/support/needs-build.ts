@@ -1,5 +1,5 @@
 /**
- * Decides from the import graph whether tests can reach dist/, so that a run of other tests needs no build.
+ * Decides from the import graph whether test code can reach dist/ by itself, so that a run of other tests needs no build.
  *
  * `lib/duration.test.ts` imports only pure modules, so it cannot. `node/process/process.test.ts` imports a helper that
  * forks a node, so it can. The answer errs towards a build: an import counts even if the test never calls it.
@@ -11,10 +11,6 @@ import { root } from './root.ts';
 /** A test names dist/, bin/ or the package itself, or it starts a program, which could run any of them. */
 const signOfTest =
   /['"`/]dist\b|['"`]bin\b|bin\/replab|(?:from |import\()'replab'|'(?:node:child_process|execa)'/;
-/** The product names dist/ or its own bin/, or starts one of its own processes: see `built-entries.ts`. */
-const signOfProduct = /['"`/]dist\b|ownFile\('bin\b|\/entries\.ts'/;
-/** It reads a source map of dist/ only for a stack that comes from there, and every `ReplabError` imports it. */
-const stackMapper = 'src/cluster/os/source-lines.ts';
 
 const commentOrTypeImport = /^\s*(?:\/\/|\/\*|\* ).*|^(?:import|export) type \{[^}]*\} from .*/gm;
 const relativeImport = /\b(?:from |import |import\(\s*)'(\.[^']+\.(?:tsx?|[cm]?js))'/g;
@@ -25,18 +21,13 @@ export function needsBuild(testFiles: readonly string[]): boolean {
   const modules = new Set(testFiles);
   for (const module of modules) {
     const code = readFileSync(module, 'utf8').replaceAll(commentOrTypeImport, '');
-    if (reachesBuild(relative(root, module), code)) return true;
+    if (signOfTest.test(code)) return true;
 
     for (const [, specifier] of code.matchAll(relativeImport)) {
       const imported = join(dirname(module), specifier!);
       // A string in a test can look like an import.
-      if (existsSync(imported)) modules.add(imported);
+      if (existsSync(imported) && !relative(root, imported).startsWith('src/')) modules.add(imported);
     }
   }
   return false;
-}
-
-function reachesBuild(path: string, code: string): boolean {
-  if (path === stackMapper) return false;
-  return (path.startsWith('src/') ? signOfProduct : signOfTest).test(code);
 }

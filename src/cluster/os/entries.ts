@@ -1,3 +1,5 @@
+/** The ways from the source into dist/. Tests replace this file, to build dist/ when it is first needed. */
+import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
 const sources = {
@@ -13,4 +15,10 @@ export function entryFile(name: keyof typeof sources): string {
   const built = name === 'node' ? './node.cjs' : `./${name}.js`;
   const file = import.meta.url.endsWith('.ts') ? sources[name] : built;
   return fileURLToPath(new URL(file, import.meta.url));
+}
+
+/** Reads a script or a style for a browser, which cannot run the source. So it comes from dist/ even if replab does not. */
+export function readBuilt(name: string): Promise<string> {
+  const folder = import.meta.url.endsWith('.ts') ? '../../../dist' : '.';
+  return readFile(new URL(`${folder}/${name}`, import.meta.url), 'utf8');
 }

@@ -5,7 +5,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { checkOutput, writeOutput } from '../../../cluster/user-files/replace.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { describeBytes } from '../../../lib/size.ts';
-import { readBuilt } from '../../report/page/standalone.ts';
+import { readBuilt } from '../../../cluster/os/entries.ts';
 import { defineCommand } from '../../cli/command.ts';
 import { optional, withCompletion } from '../../cli/params.ts';
 import { files } from '../../cli/completes.ts';

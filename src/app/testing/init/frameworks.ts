@@ -19,7 +19,7 @@ interface Framework extends Readonly<Partial<Record<CommandKey, string>>> {
   readonly config: RegExp;
   /**
    * The variables that the framework reads by itself, given the text of its configuration, which then need not read any.
-   * `../variable-names.ts` has to know their names.
+   * `shared/project/variable-names.ts` has to know their names.
    */
   readonly listVariables?: (config: string) => Variables;
   /** Those variables win over an address in the configuration. */
