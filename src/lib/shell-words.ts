@@ -68,11 +68,6 @@ function readWord(line: string, from: number): Read {
   return quote === null ? { type: 'word', text, to: at } : { type: 'open', text, to: at, waitsFor: quote };
 }
 
-/** Removes the spaces that an editor has left after the ` \` that continues a line. */
-export function trimContinuation(line: string): string {
-  return /[ \t]\\$/.test(line.trimEnd()) ? line.trimEnd() : line;
-}
-
 /** Reads only the `$'…'` that `quoteWord` writes for control characters. Any other `$` is an ordinary character. */
 function readEscaped(line: string, from: number): Read | null {
   if (line[from] !== '$') return null;

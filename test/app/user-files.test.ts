@@ -3,7 +3,6 @@ import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { splitScript } from '../../src/app/cli/shell/script.ts';
 import { readTypedLines } from '../../src/app/cli/typed-lines.ts';
 import { readTextFile } from '../../src/cluster/user-files/input.ts';
 import { isLab } from '../../src/app/commands/shared/lab-names.ts';
@@ -24,7 +23,6 @@ import { closestWord } from '../../src/lib/closest-word.ts';
 import { decodeFile } from '../../src/lib/decode-file.ts';
 import { inputLimits } from '../../src/lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../src/lib/nesting.ts';
-import { splitWords } from '../../src/lib/shell-words.ts';
 import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
 import { parse } from '../../src/cluster/client/expectation/ast.ts';
 import { evaluate } from '../../src/cluster/client/expectation/evaluate.ts';
@@ -142,19 +140,6 @@ test('a digest of an earlier release, which counted trailing spaces, still match
   const digest = createHash('sha256').update('a  \nb').digest('hex').slice(0, 16);
   expect(isDigestOf({ source: 'a  \n\nb\n', tasks: [], sections: [] }, digest)).toBe(true);
   expect(isDigestOf({ source: 'a  \n\nc\n', tasks: [], sections: [] }, digest)).toBe(false);
-});
-
-test('a script joins lines after a backslash and inside quotes', () => {
-  const commands = [...splitScript("put \\  \n x \\\n1\nput y 'a \\ \nb' # it's\nget a\\ \n")];
-  expect(commands.map(({ line }) => line)).toEqual([3, 5, 6]);
-  const expected = [
-    ['put', 'x', '1'],
-    ['put', 'y', 'a \\ \nb'],
-    ['get', 'a '],
-  ];
-  expect(commands.map(({ text }) => splitWords(text))).toMatchObject(
-    expected.map((words) => ({ words: words.map((text) => ({ text })) })),
-  );
 });
 
 test.for([

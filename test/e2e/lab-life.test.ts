@@ -127,7 +127,7 @@ describe('lab step, lab new', () => {
     expect({ exit, stdout }).toMatchObject({
       exit: 1,
       stdout: expect.stringMatching(
-        /cannot run `lab`[^]*cannot run `watch`[^]*quote is not closed[^]*`\|` does not work here[^]*s skips the command[^]*> heal\n[^]*cannot tell which answer[^]*1@n1\/3\n/,
+        /cannot run `lab`[^]*cannot run `watch`[^]*quote is not closed[^]*\| means nothing here[^]*s skips the command[^]*> heal\n[^]*cannot tell which answer[^]*1@n1\/3\n/,
       ),
     });
   });

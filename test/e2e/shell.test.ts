@@ -49,7 +49,7 @@ describe('a script on standard input', () => {
   test('what only another shell understands, and what would take the lines themselves', async () => {
     const own = await reused('--nodes', '1');
     for (const [line, says] of [
-      ['get x | head', '| has no meaning in this shell'],
+      ['get x | head', '| means nothing here'],
       ["put x 'open", 'A quote is not closed'],
       ['put x -', 'The shell itself reads standard input'],
       ['shell', 'A shell cannot run here'],

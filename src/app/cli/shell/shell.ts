@@ -16,7 +16,7 @@ import { createPrompt } from './prompt.ts';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { splitScript } from './script.ts';
+import { joinLines, LineJoiner } from '../join-lines.ts';
 import { appendLine } from '../../../cluster/os/append-line.ts';
 import { openFile } from '../../../cluster/os/open-file.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -49,18 +49,17 @@ async function runInteractive({ prompt: name }: ShellResult, options: ShellOptio
     output.err(
       output.style.dim('Tab completes a word, `help` shows the main commands, `exit` leaves the shell.\n'),
     );
-  for (let text = ''; ended === null;) {
+  for (const joiner = new LineJoiner(); ended === null;) {
     interrupts.onFirst = (error) => {
       ended = exitCodeOf(error);
       close();
     };
-    const typed = await prompt.ask(text === '' ? `${name}> ` : '> ');
+    const typed = await prompt.ask(joiner.begun === null ? `${name}> ` : '> ');
     if (typed.type === 'end') break;
-    const whole = typed.type === 'line' ? text + typed.text : '';
+    if (typed.type === 'cancelled') joiner.reset();
+    const whole = typed.type === 'line' ? joiner.add(typed.text) : null;
+    if (whole === null) continue;
     const line = await runLine(whole, options);
-    // A quote is still open, so the next line continues this one.
-    text = line === 'more' ? `${whole}\n` : '';
-    if (line === 'more') continue;
     history.add(whole);
     if (line.leaves) ended = line.code ?? exitCodes.ok;
     if (line.code === exitCodes.terminated) ended = line.code;
@@ -74,13 +73,12 @@ async function runScript({ keepGoing }: ShellResult, options: ShellOptions): Pro
   const script = decodeUserText(await host.stdin(inputLimits.script), 'Standard input');
   let failed: number | null = null;
   const betweenLines = new AbortController();
-  for (const { text, line: number } of splitScript(script)) {
+  for (const { text, last: number } of joinLines(script)) {
     options.interrupts.onFirst = (error) => betweenLines.abort(error);
     // Lines that never wait would keep signals from their handler.
     await nextTurn();
     betweenLines.signal.throwIfAborted();
-    const ran = await runLine(text, options);
-    const line = ran === 'more' ? failLine(shellUsageError('A quote is not closed.'), output) : ran;
+    const line = await runLine(text, options);
     if (line.leaves) return line.code ?? failed ?? exitCodes.ok;
     if (line.code === null || line.code === exitCodes.ok) continue;
     failed ??= line.code;
@@ -100,12 +98,11 @@ interface LineResult {
   readonly leaves: boolean;
 }
 
-async function runLine(text: string, options: ShellOptions): Promise<LineResult | 'more'> {
+async function runLine(text: string, options: ShellOptions): Promise<LineResult> {
   try {
     const asked = readLine(text);
     if (asked.type === 'nothing') return { code: null, leaves: false };
     if (asked.type === 'exit') return { code: asked.code, leaves: true };
-    if (asked.type === 'more') return 'more';
     const code = await (asked.negated ? runNegated : runWords)(asked.words, options);
     return { code, leaves: false };
   } catch (thrown) {

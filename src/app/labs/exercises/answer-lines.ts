@@ -1,5 +1,5 @@
 import { count } from '../../../lib/text.ts';
-import { splitWords } from '../../../lib/shell-words.ts';
+import { readCommandLine } from '../../cli/read-line.ts';
 import type { CommandLine } from '../lab.ts';
 import type { TaskLimits } from './task.ts';
 import { respellNames } from '../../commands/line-names.ts';
@@ -111,14 +111,11 @@ export function readAnswerLine(typed: string): AnswerLine {
   if (typed.length > answerBounds.lineLength)
     return refuse(`A line has at most ${answerBounds.lineLength} characters.`);
   if (/(?!\t)\p{Cc}/u.test(typed)) return refuse('A line cannot contain control characters.');
-  const split = splitWords(typed);
-  if (split.type === 'operator')
-    return refuse(withPasted(`A line is one command: quote ${split.operator} in a value.`, typed));
-  if (split.type === 'open') return refuse('A quote is not closed, or the line ends with a backslash.');
-  const own = split.words[0]?.text.toLowerCase() === 'replab' ? split.words.slice(1) : split.words;
-  if (own.length === 0) return { kind: 'empty' };
-  const words = respellNames(own.map(({ text }) => text));
-  const text = typed.slice(own[0]!.from, own.at(-1)!.to);
+  const read = readCommandLine(typed);
+  if ('why' in read) return refuse(read.why);
+  if (read.words.length === 0) return { kind: 'empty' };
+  const { text } = read;
+  const words = respellNames(read.words);
   const command = { line: 1, text, words, negated: false, comment: null };
   if (words[0] === 'help' || (words.length === 2 && words[1] === '--help')) return { kind: 'looks', command };
   const whyNotReadOnly = findWordFault(words, looking);

@@ -39,10 +39,9 @@ import { briefOutputOf, describeFailure, eventOf, isThin, outputOf } from './ste
 import type { ModeFields } from '../../../replication/status/observer.ts';
 import { findKind } from '../../../engines/engines.ts';
 import { resolveOptionPath } from '../../commands/shared/mode-options.ts';
-import { splitWords } from '../../../lib/shell-words.ts';
+import { readCommandLine } from '../../cli/read-line.ts';
 import { lineRefusal } from '../parse/line-refusal.ts';
 import { respellNames } from '../../commands/line-names.ts';
-import { withPasted } from '../../../lib/pasted.ts';
 import { readEvent, type StoredEvent } from '../../../model/event.ts';
 import { isNamed } from '../../../replication/events/event.ts';
 import type { TrafficReader } from '../../watch/observe/motion/seen-traffic.ts';
@@ -448,15 +447,9 @@ function locateFiles(words: readonly string[], folder: string): readonly string[
 export function readTypedLine(
   line: string,
 ): { readonly words: readonly string[] } | { readonly why: string } {
-  const split = splitWords(line);
-  if (split.type === 'operator')
-    return {
-      why: withPasted(`\`${split.operator}\` does not work here. To use it in a value, quote it.`, line),
-    };
-  if (split.type !== 'words')
-    return { why: split.waitsFor === '\\' ? 'Nothing follows the backslash.' : 'A quote is not closed.' };
-  const typed = split.words.map(({ text }) => text);
-  const words = respellNames(typed[0]?.toLowerCase() === 'replab' ? typed.slice(1) : typed);
+  const read = readCommandLine(line);
+  if ('why' in read) return read;
+  const words = respellNames(read.words);
   const why = words[0] === 'help' ? null : lineRefusal(words);
   return why === null ? { words } : { why };
 }

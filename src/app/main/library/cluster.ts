@@ -6,7 +6,7 @@ import { readEvent, type StoredEvent } from '../../../model/event.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
 import type { HitView, Snapshot } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { splitWords } from '../../../lib/shell-words.ts';
+import { readCommandLine } from '../../cli/read-line.ts';
 import type { Role } from '../../../replication/single-leader/status.ts';
 import type { InitReport } from '../../../cluster/init/init-report.ts';
 import type { Client, ClientOptions } from './client.ts';
@@ -396,11 +396,9 @@ function freshName(): string {
 }
 
 function wordsOf(line: string): readonly string[] {
-  const split = splitWords(line);
-  if (split.type !== 'words')
-    throw new ReplabError('usage', { message: `This is not a command line: ${line}` });
-  const words = split.words.map(({ text }) => text);
-  return words[0] === 'replab' ? words.slice(1) : words;
+  const read = readCommandLine(line);
+  if ('why' in read) throw new ReplabError('usage', { message: `This is not a command line: ${line}` });
+  return read.words;
 }
 
 /** An empty command stands for `probe:` or `test:` in the options file. */

@@ -15,8 +15,6 @@ describe('a line of the shell', () => {
     ['replab put x 1', run('put', 'x', '1')],
     ['! put x 1', { ...run('put', 'x', '1'), negated: true }],
     ['! replab put x 1', { ...run('put', 'x', '1'), negated: true }],
-    ["put x 'a", { type: 'more' }],
-    ['put x \\', { type: 'more' }],
     ['exit', { type: 'exit', code: null }],
     ['quit 7', { type: 'exit', code: 7 }],
   ] as const)('%j', ([line, asked]) => {
@@ -24,8 +22,7 @@ describe('a line of the shell', () => {
   });
 
   test.for([
-    ['get x | head', /\| has no meaning in this shell/],
-    ['get x; get y', /; has no meaning in this shell/],
+    ['get x | head', /\| means nothing here/],
     ['exit now', /takes only an exit code/],
     ['!', /A command is missing/],
   ] as const)('%s is usage', ([line, message]) => {
