@@ -12,7 +12,7 @@ import type { Host } from '../host.ts';
 import { type Output, printError } from '../output.ts';
 import type { CaughtInterrupts } from '../run.ts';
 import { readLine, shellUsageError } from './line.ts';
-import { createPrompt } from './prompt.ts';
+import { createPrompt } from '../prompt.ts';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -1,10 +1,12 @@
 import { createInterface } from 'node:readline/promises';
-import { escapeControls } from '../../../lib/controls.ts';
+import { completeLine } from './complete/complete-line.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 export interface PromptOptions {
   /** The newest first. */
   readonly history: readonly string[];
-  complete(line: string): Promise<[string[], string]>;
+  /** `-c t1` if the shell was started with it: completion needs it. */
+  readonly before: readonly string[];
   /** Called with a function that closes the prompt, while a line is typed. */
   onOpen(close: () => void): void;
 }
@@ -18,7 +20,7 @@ export type PromptedLine =
  * Reads lines at the terminal. The prompt owns the terminal only while a line is typed. In between the command owns
  * it, so that Ctrl-C is a signal and a screen can use the terminal.
  */
-export function createPrompt({ history, complete, onOpen }: PromptOptions) {
+export function createPrompt({ history, before, onOpen }: PromptOptions) {
   const waiting: string[] = [];
   /** The start of the next line, typed before its prompt appeared. */
   let begun = '';
@@ -39,7 +41,7 @@ export function createPrompt({ history, complete, onOpen }: PromptOptions) {
         terminal: true,
         history: [...history],
         historySize: 1000,
-        completer: complete,
+        completer: (line: string) => completeLine(line, before),
       });
       onOpen(() => readline.close());
       readline.on('SIGINT', () => {
