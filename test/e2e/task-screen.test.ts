@@ -61,6 +61,26 @@ test('without a screen, a lab that is only a task asks it in lines, and says in 
   await expectEnd(watching, 0, 'stay open');
 });
 
+test.for([
+  ['Ctrl-C', '\u0003', 130],
+  ['Ctrl-D after a pasted line', 'status\r\u0004', 0],
+] as const)('the prompt of a task has a history, and ends with %s', async ([, keys, exit]) => {
+  const env = { CI: '', INK_SCREEN_READER: 'true' };
+  const watching = inTerminal(shell(), 'lab run try-single-leader', { env, columns: 200 });
+  const { terminal } = watching;
+  const typeAtPrompt = async (nth: number, text: string): Promise<void> => {
+    await expect
+      .poll(() => terminal.written().split('> \u001B[3G').length, { timeout: 30_000 })
+      .toBe(nth + 1);
+    terminal.type(text);
+  };
+  await typeAtPrompt(1, 'nonsense\r');
+  await typeAtPrompt(2, '\u001B[A\r');
+  await typeAtPrompt(3, keys);
+  await expectEnd(watching, exit, 'nonsense');
+  expect(terminal.written().match(/`?nonsense`? is not/g)).toHaveLength(2);
+});
+
 test('"what if" begins in the state of the step, and the lab goes on as if nothing had happened', async () => {
   const own = shell();
   const dir = folderOf({ one: labOf({ weak: 'put x 2\nexpect \'nodes[id="n1"].keys = 1\'' }) });

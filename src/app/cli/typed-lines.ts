@@ -3,9 +3,18 @@ import type { Readable } from 'node:stream';
 import { requireText, tooLarge } from '../../cluster/user-files/read.ts';
 import { FileDecoder } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
-import type { TypedLines } from '../labs/aid.ts';
+import { createPrompt } from './prompt.ts';
 
-type Input = Readable & { readonly isTTY?: boolean; ref?(): unknown };
+/** The lines that a user types. */
+export interface TypedLines {
+  /** A person types the lines; they do not come from a file or a pipe. */
+  readonly isTerminal: boolean;
+  /** Null: there are no more. */
+  next(): Promise<string | null>;
+  close(): void;
+}
+
+type Input = Readable & { readonly isTTY?: boolean };
 
 /** Reads lines of standard input on request. Null: the input has ended, or `signal` has aborted. */
 export function readTypedLines(stdin: Input, signal: AbortSignal): TypedLines {
@@ -53,43 +62,21 @@ async function* decodeLines(stdin: Input): AsyncGenerator<string, null> {
   return null;
 }
 
-/** Reads the lines of a terminal after a prompt. Lines that are pasted together are all kept. */
-export function readPromptedLines(
-  input: Input,
-  output: NodeJS.WritableStream,
-  prompt: string,
-  signal: AbortSignal,
-): TypedLines {
-  // After a screen, the terminal no longer keeps the process alive.
-  input.ref?.();
-  const lines = createInterface({ input, output, prompt, signal });
-  let isClosed = false;
-  /** The number of lines that have arrived and were not asked for yet. */
-  let ahead = 0;
-  lines.on('line', () => (ahead += 1)).once('close', () => (isClosed = true));
-  // While readline edits a line, the terminal does not turn Ctrl-C into a signal.
-  lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
-  const read = nextRead(lines);
+/** Reads the lines of the terminal after a prompt, with a history. Ctrl-C interrupts the process. */
+export function readPromptedLines(question: string, signal: AbortSignal): TypedLines {
+  const history: string[] = [];
+  const prompt = createPrompt({ history, interrupts: true });
+  signal.addEventListener('abort', prompt.close, { once: true });
   return {
     isTerminal: true,
     async next() {
-      const isPasted = ahead > 0;
-      if (!isPasted && !isClosed) lines.prompt(true);
-      const line = await read();
-      ahead -= 1;
-      // Shows a pasted line again, so that it stands above its output.
-      if (isPasted) output.write(`${prompt}${line}\n`);
-      return line;
+      if (signal.aborted) return null;
+      const typed = await prompt.ask(question);
+      if (typed.type !== 'line') return null;
+      if (typed.text.trim() !== '' && typed.text !== history[0]) history.unshift(typed.text);
+      return typed.text;
     },
-    close: () => lines.close(),
-  };
-}
-
-function nextRead(lines: Interface): TypedLines['next'] {
-  const iterator = lines[Symbol.asyncIterator]();
-  return async () => {
-    const line = await iterator.next();
-    return line.done === true ? null : line.value;
+    close: prompt.close,
   };
 }
 

@@ -1,16 +1,8 @@
 import type { Observation } from '../watch/observe/observation.ts';
+import type { TypedLines } from '../cli/typed-lines.ts';
 import type { LineFault } from './parse/check-lines.ts';
 import type { TaskWork } from './exercises/task-work.ts';
 import type { LessonDrawer } from './player/lesson.ts';
-
-/** The lines that a user types. */
-export interface TypedLines {
-  /** A person types the lines; they do not come from a file or a pipe. */
-  readonly isTerminal: boolean;
-  /** Null: there are no more. */
-  next(): Promise<string | null>;
-  close(): void;
-}
 
 /** The words with which the screen of tasks says where the learner is, and what comes after the last task. */
 export interface TaskSurroundings {

@@ -22,7 +22,7 @@ export function labAid(context: Context): LabAid {
     warn: (text) => void (quiet || err(`${text}\n`)),
     typed: (prompt) =>
       prompt !== undefined && process.stdin.isTTY
-        ? readPromptedLines(process.stdin, process.stdout, prompt, signal)
+        ? readPromptedLines(prompt, signal)
         : readTypedLines(process.stdin, signal),
     progress: () => createProgress(process.stderr, !quiet),
     self: [process.execPath, process.argv[1]!],

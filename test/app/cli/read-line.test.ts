@@ -4,9 +4,6 @@ import { readCommandLine } from '../../../src/app/cli/read-line.ts';
 import { readCommandLines } from '../../../src/app/labs/parse/command-lines.ts';
 import { MistakeList } from '../../../src/app/labs/parse/mistake.ts';
 import { commandLimits } from '../../../src/lib/input-limits.ts';
-import { splitWords } from '../../../src/lib/shell-words.ts';
-
-vi.mock('../../../src/lib/shell-words.ts', { spy: true });
 
 test.for([
   [String.raw`put x "say \"hi\""`, { words: ['put', 'x', 'say "hi"'] }],
@@ -55,10 +52,15 @@ test.for([
   ['one long line', '', `$'a' "b" \\c `, ''],
 ] as const)('splits no character twice: %s', ([, start, repeated, end]) => {
   const script = `put x ${start}${repeated.repeat(900)}${end}`;
-  vi.mocked(splitWords).mockClear();
-  expect(readCommandLines(new MistakeList('long.replab'), 1, script)).toHaveLength(1);
-
-  const split = vi.mocked(splitWords).mock.calls.reduce((sum, [line]) => sum + line.length, 0);
-  expect(split).toBeGreaterThan(0);
+  const split = countSplitCharacters(() => readCommandLines(new MistakeList('long.replab'), 1, script));
+  expect(split).toBeGreaterThan(script.length / 3);
   expect(split).toBeLessThanOrEqual(script.length);
 });
+
+/** `splitWords` looks for a continuation at the start of each text, which shows the texts that it gets. */
+function countSplitCharacters(read: () => unknown): number {
+  using startsWith = vi.spyOn(String.prototype, 'startsWith');
+  read();
+  const { calls, contexts } = startsWith.mock;
+  return contexts.filter((_, i) => calls[i]![0] === '\\\n' && calls[i]![1] === 0).join('').length;
+}

@@ -38,11 +38,9 @@ async function runInteractive({ prompt: name }: ShellResult, options: ShellOptio
   const { host, interrupts, output } = options;
   const history = openHistory(stateRoot());
   const { cluster } = host.inherited;
-  let close = (): void => {};
   const prompt = createPrompt({
     history: history.lines,
-    complete: (line) => completeLine(host.app.commands, line, cluster === undefined ? [] : ['-c', cluster]),
-    onOpen: (give) => (close = give),
+    completer: (line) => completeLine(host.app.commands, line, cluster === undefined ? [] : ['-c', cluster]),
   });
   let ended: number | null = null;
   if (!output.quiet)
@@ -52,7 +50,7 @@ async function runInteractive({ prompt: name }: ShellResult, options: ShellOptio
   for (const joiner = new LineJoiner(); ended === null;) {
     interrupts.onFirst = (error) => {
       ended = exitCodeOf(error);
-      close();
+      prompt.close();
     };
     const typed = await prompt.ask(joiner.begun === null ? `${name}> ` : '> ');
     if (typed.type === 'end') break;

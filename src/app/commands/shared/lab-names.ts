@@ -36,7 +36,7 @@ export function labNames(dir: string): readonly string[] {
 }
 
 /** The Markdown labs and the scripts of one folder, without its subfolders. Throws `no-labs`. */
-export function labAndScriptNames(dir: string): readonly string[] {
+function labAndScriptNames(dir: string): readonly string[] {
   return [...labNames(dir), ...listFiles(dir).filter(isScriptName)].toSorted();
 }
 

@@ -2,7 +2,8 @@ import { within } from '../../../cluster/os/poll.ts';
 import type { StreamItem } from '../../cli/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { foldLine } from '../../../lib/fold.ts';
-import type { LabAid, TypedLines } from '../aid.ts';
+import type { LabAid } from '../aid.ts';
+import type { TypedLines } from '../../cli/typed-lines.ts';
 import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';
 import { lowerAscii } from '../../../lib/spelling.ts';
 

@@ -13,7 +13,8 @@ import {
   suiteNames,
   versionsFolder,
 } from '../../commands/shared/lab-names.ts';
-import type { LabAid, TypedLines } from '../aid.ts';
+import type { LabAid } from '../aid.ts';
+import type { TypedLines } from '../../cli/typed-lines.ts';
 import { blocksOf, type Lab } from '../lab.ts';
 import { adviseOnCommandInText, findCommandsInText } from '../parse/commands-in-text.ts';
 

@@ -3,7 +3,8 @@ import type { Style } from '../../../lib/style.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
-import type { LabAid, TypedLines } from '../aid.ts';
+import type { LabAid } from '../aid.ts';
+import type { TypedLines } from '../../cli/typed-lines.ts';
 import { isSlow } from '../exercises/talk.ts';
 import {
   chaptersOf,
