@@ -26,7 +26,7 @@ import { isJsonDeeperThan } from '../../src/lib/nesting.ts';
 import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
 import { parse } from '../../src/cluster/client/expectation/ast.ts';
 import { evaluate } from '../../src/cluster/client/expectation/evaluate.ts';
-import { locateAccepted } from '../../src/app/testing/accepted.ts';
+import { locateAccepted } from '../../src/app/testing/accepted/accepted.ts';
 import { writeStarter } from '../../src/app/labs/commands/challenge/starter.ts';
 import { tempDir } from '../support/until.ts';
 import { findEngine } from '../../src/engines/engines.ts';

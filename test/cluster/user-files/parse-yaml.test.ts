@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { AcceptedFile } from '../../../src/app/testing/accepted-file.ts';
+import { AcceptedFile } from '../../../src/app/testing/accepted/accepted-file.ts';
 import { parseYaml, type ParsedYaml } from '../../../src/cluster/user-files/parse-yaml.ts';
 import { inputLimits, maxYamlTokens } from '../../../src/lib/input-limits.ts';
 import { tempDir } from '../../support/until.ts';

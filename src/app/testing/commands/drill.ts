@@ -198,7 +198,7 @@ export const drillCommand = defineCommand({
           'drill',
           `--upstream starts no cluster, so it does not work with --${typed}.${isTyped('upstream') ? '' : ' For a cluster, add `--upstream none`.'}`,
         );
-      const { hostUpstream } = await import('./program-upstream.ts');
+      const { hostUpstream } = await import('../drill/upstream-stores.ts');
       return runDrill(await hostUpstream(context, command, { ...values, upstream }), {
         ...values,
         promisesNoLoss: false,
@@ -206,7 +206,9 @@ export const drillCommand = defineCommand({
     }
 
     const start = shapeCluster(values);
-    const host = await (await import('./program-cluster.ts')).hostProgram(context, 'drill', command, start);
+    const host = await (
+      await import('../stores/program-cluster.ts')
+    ).hostProgram(context, 'drill', command, start);
     const { hostClusters } = await import('../drill/cluster-stores.ts');
     return runDrill(hostClusters(host, options['leave-up']), {
       ...start,

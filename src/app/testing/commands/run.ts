@@ -46,7 +46,9 @@ export const runProgramCommand = defineCommand({
   removesCluster: () => true,
   unwindMs: 8000,
   async run(context, { args: { command }, options }) {
-    const host = await (await import('./program-cluster.ts')).hostProgram(context, 'run', command, options);
+    const host = await (
+      await import('../stores/program-cluster.ts')
+    ).hostProgram(context, 'run', command, options);
     const { runOnNewCluster } = await import('../run/run-on-cluster.ts');
     return runOnNewCluster(host, options, predictCluster(context, options));
   },

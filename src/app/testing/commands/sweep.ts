@@ -57,7 +57,9 @@ export const sweepCommand = defineCommand({
     if (options.hold === 0)
       throw usageError('sweep', '--hold has to be more than 0, and more than your timeout.');
     const start = { ...options, nodes: chooseNodeCount(options), isResetOften: true } as const;
-    const host = await (await import('./program-cluster.ts')).hostProgram(context, 'sweep', command, start);
+    const host = await (
+      await import('../stores/program-cluster.ts')
+    ).hostProgram(context, 'sweep', command, start);
     requireSweepable(options);
     const { sweepOnNewCluster } = await import('../sweep/sweep-on-cluster.ts');
     return sweepOnNewCluster(host, {

@@ -1,6 +1,6 @@
 import { engineNames } from '../../../engines/engines.ts';
-import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
-import { prefixStore } from '../stores.ts';
+import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted/accepted.ts';
+import { prefixStore } from '../stores/store-names.ts';
 import { drillChecks } from './findings.ts';
 import { upstreamStore, type DrillHost } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';

@@ -5,11 +5,11 @@ import {
   usageError,
 } from '../../../cluster/control/errors/errors.ts';
 import { shortDuration } from '../../../lib/duration.ts';
-import { runCaptured, type CapturedRun } from '../captured-run.ts';
+import { runCaptured, type CapturedRun } from '../program/captured-run.ts';
 import type { DrillCheck } from '../host.ts';
-import type { Series } from '../series.ts';
+import type { Series } from '../series/series.ts';
 import { closedPortsVariable } from '../../commands/shared/program/restricted-spawn.ts';
-import { UserServer } from '../user-server.ts';
+import { UserServer } from '../program/user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
 import type { DrillHost, DrillStores, JobStores } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';

@@ -1,6 +1,6 @@
 import { plain } from '../../../lib/style.ts';
 import type { PageRun, RequestChart } from '../../report/page/page-data.ts';
-import { titleStore } from '../stores.ts';
+import { titleStore } from '../stores/store-names.ts';
 import { describeDrillEnd, headDrill, headScenario, listScenarioLines } from './drill-text.ts';
 import { weighScenario, type DrillReport, type ScenarioCourse, type ScenarioRun } from './result.ts';
 

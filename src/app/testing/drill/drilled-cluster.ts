@@ -18,7 +18,7 @@ import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ProgramCluster } from '../host.ts';
-import { measureTraffic } from '../unreached-store.ts';
+import { measureTraffic } from '../stores/unreached-store.ts';
 import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
 import { probeFixes } from './probe-advice.ts';
 import { ScenarioStop } from './verdicts.ts';

@@ -6,7 +6,7 @@ import type { NodeAction } from '../../../cluster/control/message.ts';
 import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { WatchedStore } from '../unreached-store.ts';
+import type { WatchedStore } from '../stores/unreached-store.ts';
 import type { OutsideCause } from './verdicts.ts';
 
 /** The values of `--address` and `--replica-address`. */

@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { capitalize } from '../../../lib/text.ts';
-import { jobsAdvice } from '../user-server.ts';
+import { jobsAdvice } from '../program/user-server.ts';
 import { DrillJob, type JobParts } from './drill-job.ts';
 import type { DrillStores, JobStores } from './job-stores.ts';
 import type { DrillTask } from './plan.ts';

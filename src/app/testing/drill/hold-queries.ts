@@ -17,7 +17,7 @@ import type {
   WaitingRequest,
 } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { UserServer } from '../user-server.ts';
+import type { UserServer } from '../program/user-server.ts';
 import { listOtherTargets, listStableTargets, type QuerySamples } from './hold-targets.ts';
 import type { ScenarioStores } from './job-stores.ts';
 import { describeWait, type Prober } from './prober.ts';

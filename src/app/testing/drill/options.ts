@@ -1,4 +1,4 @@
-import type { SeriesOptions } from '../series.ts';
+import type { SeriesOptions } from '../series/series.ts';
 import type { ScenarioName } from './scenarios.ts';
 
 /** A value of `--only`. Null stands for each store, and for the scenarios that run without `--only`. */

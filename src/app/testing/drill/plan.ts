@@ -1,7 +1,7 @@
 /** Chooses the scenarios of a drill for each store. */
 import { findEngine } from '../../../engines/engines.ts';
 import type { DrillCheck } from '../host.ts';
-import { prefixStore, referToStore, type StoreRef } from '../stores.ts';
+import { prefixStore, referToStore, type StoreRef } from '../stores/store-names.ts';
 import { upstreamStore, type DrillHost } from './job-stores.ts';
 import type { DrillOptions, ScenarioSelection } from './options.ts';
 import { drillScenarios, scenarioNames, type ScenarioName } from './scenarios.ts';

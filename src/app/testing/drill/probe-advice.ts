@@ -2,7 +2,7 @@
  * Chooses the "usual fix" of a probe that fails without a fault. The quoted errors come first: after `DisallowedHost`, advice
  * on tables or on `$PORT` would send the user the wrong way. Only without any such evidence does the moment decide.
  */
-import { findLastError } from '../output.ts';
+import { findLastError } from '../program/output.ts';
 import { isConnectionError } from './advice.ts';
 
 /** When the probe has failed: as the first, as a later one, or in a burst. */

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../lib/duration.ts';
-import { findLastError } from '../output.ts';
-import { adviseOnConnecting } from '../stores.ts';
-import type { UserServer } from '../user-server.ts';
+import { findLastError } from '../program/output.ts';
+import { adviseOnConnecting } from '../stores/store-names.ts';
+import type { UserServer } from '../program/user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
 import type { HolderParts } from './hold-queries.ts';
 import {

@@ -1,8 +1,8 @@
 import { awaitAll } from '../../../lib/await-all.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { describeEnd, type CapturedRun } from '../captured-run.ts';
+import { describeEnd, type CapturedRun } from '../program/captured-run.ts';
 import type { DrillCheck } from '../host.ts';
-import { findLastError, listLastLines } from '../output.ts';
+import { findLastError, listLastLines } from '../program/output.ts';
 import type { DatabaseUse } from './drilled-database.ts';
 import { applyFindings, type FindingFacts } from './findings.ts';
 import { describeServerOutcome, type ScenarioFacts } from './outcome-text.ts';

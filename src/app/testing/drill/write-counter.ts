@@ -6,8 +6,8 @@
  * A growth of 3 is a duplicate. Only differences count, so the database may have any data before.
  */
 import { count } from '../../../lib/text.ts';
-import { describeEnd, type CapturedRun } from '../captured-run.ts';
-import { listLastLines } from '../output.ts';
+import { describeEnd, type CapturedRun } from '../program/captured-run.ts';
+import { listLastLines } from '../program/output.ts';
 import type { HolderParts } from './hold-queries.ts';
 import { firstProbeMs } from './prober.ts';
 import { ScenarioStop, type CountGrowth } from './verdicts.ts';

@@ -1,5 +1,10 @@
 import type { ReadGroup, ReadReport } from '../../../model/read-report.ts';
-import { openAccepted, type AcceptedResult, type AcceptedResults, type AcceptOptions } from '../accepted.ts';
+import {
+  openAccepted,
+  type AcceptedResult,
+  type AcceptedResults,
+  type AcceptOptions,
+} from '../accepted/accepted.ts';
 import type { ProgramHost } from '../host.ts';
 
 const results = {

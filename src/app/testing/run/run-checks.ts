@@ -3,7 +3,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import { capitalize, count } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
 import type { CheckName, ProgramHost } from '../host.ts';
-import { titleStore } from '../stores.ts';
+import { titleStore } from '../stores/store-names.ts';
 import type { ProgramSummary } from './summary.ts';
 import { describeMiss } from './traps-text.ts';
 

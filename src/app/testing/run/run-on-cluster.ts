@@ -20,17 +20,23 @@ import {
   isSignalExit,
   startUserProgram,
 } from '../../commands/shared/program/user-program.ts';
-import { excerptOutput } from '../output.ts';
-import { adviseOnLeftUp, describeLeftUp, listSecondStore, titleStore, type SecondStore } from '../stores.ts';
-import { watchCluster } from '../unreached-store.ts';
-import { UserServer } from '../user-server.ts';
+import { excerptOutput } from '../program/output.ts';
+import {
+  adviseOnLeftUp,
+  describeLeftUp,
+  listSecondStore,
+  titleStore,
+  type SecondStore,
+} from '../stores/store-names.ts';
+import { watchCluster } from '../stores/unreached-store.ts';
+import { UserServer } from '../program/user-server.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
 import { hasReaderFailed, readerFailure } from '../../../model/commit.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
-import type { AcceptedResults } from '../accepted.ts';
+import type { AcceptedResults } from '../accepted/accepted.ts';
 import { acceptReads, openAcceptedReads, type ReviewedReads } from './accept-reads.ts';
 import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
 import { describeAcceptedFile, describeReads } from './read-report-text.ts';

@@ -8,7 +8,7 @@ import { inAnyMode } from '../../../cluster/servers/engine-lists.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import type { AcceptOptions } from '../accepted.ts';
+import type { AcceptOptions } from '../accepted/accepted.ts';
 import type { ProgramHost } from '../host.ts';
 
 export interface CheckOptions extends AcceptOptions {

@@ -1,4 +1,4 @@
-import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
+import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted/accepted.ts';
 import type { ProgramHost } from '../host.ts';
 import type { SweepOptions } from './options.ts';
 import { isSlow, sweptEffects, type Target } from './plan.ts';

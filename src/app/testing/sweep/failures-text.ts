@@ -4,8 +4,8 @@ import { fold } from '../../../lib/fold.ts';
 import { count } from '../../../lib/text.ts';
 import { cutOutMiddle } from '../../../model/read-report.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import type { CapturedRun } from '../captured-run.ts';
-import { excerptOutput, nameFailure } from '../output.ts';
+import type { CapturedRun } from '../program/captured-run.ts';
+import { excerptOutput, nameFailure } from '../program/output.ts';
 import type { TrappedRun } from './result.ts';
 import { describeOrigin, nameCommit } from './run-text.ts';
 

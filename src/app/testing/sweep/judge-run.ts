@@ -22,11 +22,11 @@ import {
 import { locateStandIn, type StandIn } from './traces/other-store.ts';
 import { listRepeatedSteps, onlyOverwrites } from './traces/repeats.ts';
 import { findUseSurplus, type TracedRun, type TrapSite } from './traces/traced-run.ts';
-import { describeEnd, type CapturedRun } from '../captured-run.ts';
+import { describeEnd, type CapturedRun } from '../program/captured-run.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
 import type { JudgedData } from './judges.ts';
-import { nameFailure } from '../output.ts';
-import type { StoreRef } from '../stores.ts';
+import { nameFailure } from '../program/output.ts';
+import type { StoreRef } from '../stores/store-names.ts';
 import { countMatches, toLossEffect, type LossEffect, type Target } from './plan.ts';
 import { isFinding, pickGravest, type RunJudgement } from './result.ts';
 import { pickTraces, type WatchedRun } from './runner.ts';

@@ -14,7 +14,7 @@ import {
   runCaptured,
   type CapturedRun,
   type ProgramSetting,
-} from '../captured-run.ts';
+} from '../program/captured-run.ts';
 import type { SweepOptions } from './options.ts';
 import type { RunJudgement } from './result.ts';
 

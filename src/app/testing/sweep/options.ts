@@ -1,4 +1,4 @@
-import type { SeriesOptions } from '../series.ts';
+import type { SeriesOptions } from '../series/series.ts';
 import type { PlanOptions } from './plan.ts';
 
 /** `replab help sweep` explains them. */

@@ -3,7 +3,7 @@ import { createRng, type Rng } from '../../../lib/rng.ts';
 import type { Commit } from '../../../model/commit.ts';
 import { matchCommit } from '../../../statements/patterns.ts';
 import { isNarrowEraser, onlyErases } from './traces/traced-run.ts';
-import type { StoreRef } from '../stores.ts';
+import type { StoreRef } from '../stores/store-names.ts';
 
 /** Each sweep tries these. They break the connection. */
 export const lossEffects = ['lose-reply', 'lose-request'] as const;

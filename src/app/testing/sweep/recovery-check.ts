@@ -1,5 +1,5 @@
 import { reachesMigration, stopsAtLock } from './traces/failure-signs.ts';
-import { describeEnd } from '../captured-run.ts';
+import { describeEnd } from '../program/captured-run.ts';
 import type { SweepJob } from './job.ts';
 import type { JudgedData } from './judges.ts';
 import { countMatches, toLossEffect, type Target } from './plan.ts';

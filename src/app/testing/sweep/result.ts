@@ -2,7 +2,7 @@ import { count } from '../../../lib/text.ts';
 import type { TrapManner } from '../../../model/commit.ts';
 import type { LeftOut } from './datasets/clean-runs.ts';
 import type { SplitValue } from './datasets/split-values.ts';
-import type { CapturedRun } from '../captured-run.ts';
+import type { CapturedRun } from '../program/captured-run.ts';
 import { isSlow, lossEffects, sweptEffects, type Plan, type Target } from './plan.ts';
 import type { UntriedTimeout } from './timeouts.ts';
 

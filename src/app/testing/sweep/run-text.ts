@@ -1,7 +1,7 @@
 /** The sentences about one result, for the report and for JUnit. */
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import { titleStore } from '../stores.ts';
+import { titleStore } from '../stores/store-names.ts';
 import { toLossEffect, type Target } from './plan.ts';
 import { labelRun, type TrappedRun } from './result.ts';
 

@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import type { CommitList } from '../../../model/commit.ts';
 import type { Dataset } from '../../../model/dataset.ts';
 import type { RunStatements, TracedRun } from './traces/traced-run.ts';
-import type { CapturedRun } from '../captured-run.ts';
+import type { CapturedRun } from '../program/captured-run.ts';
 import { awaitQuiet, viewTraces } from './quiet.ts';
 import type { SweptProgram } from './swept-program.ts';
 import { traceStores, type SnapshotSetting } from './tracing.ts';

@@ -12,12 +12,12 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { awaitAll } from '../../../lib/await-all.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { hasReaderFailed } from '../../../model/commit.ts';
-import type { AcceptedResults } from '../accepted.ts';
+import type { AcceptedResults } from '../accepted/accepted.ts';
 import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
-import { Series } from '../series.ts';
-import { adviseOnLeftUp, describeLeftUp, listSecondStore, prefixStore } from '../stores.ts';
+import { Series } from '../series/series.ts';
+import { adviseOnLeftUp, describeLeftUp, listSecondStore, prefixStore } from '../stores/store-names.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
-import { formatAgain, nameProgram } from '../again-line.ts';
+import { formatAgain, nameProgram } from '../series/again-line.ts';
 import { SweepJob } from './job.ts';
 import { createComparer, createVerifier } from './judges.ts';
 import type { SweepOptions } from './options.ts';

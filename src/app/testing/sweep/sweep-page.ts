@@ -1,7 +1,7 @@
 import { plain } from '../../../lib/style.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import type { PageRun } from '../../report/page/page-data.ts';
-import { prefixStore } from '../stores.ts';
+import { prefixStore } from '../stores/store-names.ts';
 import { lossEffects, sweptEffects } from './plan.ts';
 import { groupRun, hasSlowTraps, labelRun, resultGroups, sortByGravity } from './result.ts';
 import { labelWithCrash } from './run-text.ts';

@@ -4,11 +4,11 @@ import type { Style } from '../../../lib/style.ts';
 import { count } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import { describeLeftOut } from './datasets/clean-runs.ts';
-import { layOutRows } from '../labelled-rows.ts';
+import { layOutRows } from '../series/labelled-rows.ts';
 import { listAcceptable, type Acceptance } from './acceptance.ts';
 import { listUsualFixes } from './advice.ts';
 import { describeFailures } from './failures-text.ts';
-import { excerptOutput, nameFailure } from '../output.ts';
+import { excerptOutput, nameFailure } from '../program/output.ts';
 import { isSlow, type Target } from './plan.ts';
 import {
   concludeSweep,

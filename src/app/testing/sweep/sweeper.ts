@@ -3,7 +3,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { CacheKeys } from './datasets/cache-keys.ts';
 import { listPositions, listSent } from './traces/traced-run.ts';
-import { referToStore, titleStore } from '../stores.ts';
+import { referToStore, titleStore } from '../stores/store-names.ts';
 import { explainIdleRun, type SweepJob } from './job.ts';
 import type { SweepOptions } from './options.ts';
 import { deferStartup, isSlow, joinPlans, planSweep, selectsStore, type Plan, type Target } from './plan.ts';

@@ -9,11 +9,16 @@ import {
   type CapturedRun,
   type CaptureOptions,
   type ProgramSetting,
-} from '../captured-run.ts';
+} from '../program/captured-run.ts';
 import type { ProgramHost } from '../host.ts';
-import { findLastError } from '../output.ts';
-import { findUnreached, watchCluster, type UnreachedStore, type WatchedStore } from '../unreached-store.ts';
-import { UserServer } from '../user-server.ts';
+import { findLastError } from '../program/output.ts';
+import {
+  findUnreached,
+  watchCluster,
+  type UnreachedStore,
+  type WatchedStore,
+} from '../stores/unreached-store.ts';
+import { UserServer } from '../program/user-server.ts';
 import type { SweepOptions } from './options.ts';
 import { ServerStartup } from './startup.ts';
 import { noSnapshots, traceStores } from './tracing.ts';

@@ -3,7 +3,7 @@ import { listStatementComments } from '../../../statements/comments.ts';
 import { hasFollowedUp } from './traces/failure-signs.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
 import { judgeTrappedRun, type FurtherRuns, type LostReply } from './judge-run.ts';
-import { nameFailure } from '../output.ts';
+import { nameFailure } from '../program/output.ts';
 import { isSlow, type Target } from './plan.ts';
 import type { RecoveryCheck } from './recovery-check.ts';
 import {

@@ -6,7 +6,7 @@ import { ProbeChecks } from '../../../../src/app/testing/drill/probe-checks.ts';
 import { Prober } from '../../../../src/app/testing/drill/prober.ts';
 import { ScenarioTrial } from '../../../../src/app/testing/drill/scenario-trial.ts';
 import { PossibleDamage, ScenarioStop } from '../../../../src/app/testing/drill/verdicts.ts';
-import { UserServer } from '../../../../src/app/testing/user-server.ts';
+import { UserServer } from '../../../../src/app/testing/program/user-server.ts';
 import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import { tempDir } from '../../../support/until.ts';
 import { inVirtualTime } from './virtual-time.ts';

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
-import { nameProgram } from '../../../src/app/testing/again-line.ts';
-import { runCaptured } from '../../../src/app/testing/captured-run.ts';
-import { chooseNodeCount } from '../../../src/app/testing/commands/series-options.ts';
-import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
-import { deferStartup, planSweep } from '../../../src/app/testing/sweep/plan.ts';
-import { listUsualFixes } from '../../../src/app/testing/sweep/advice.ts';
-import { describeFailures } from '../../../src/app/testing/sweep/failures-text.ts';
-import { excerptOutput } from '../../../src/app/testing/output.ts';
-import { labelRun, weighRun, type TrappedRun } from '../../../src/app/testing/sweep/result.ts';
-import { gradeSplit } from '../../../src/app/testing/sweep/split-check.ts';
-import { describeTables } from '../../../src/app/testing/sweep/run-text.ts';
-import { describeLocations } from '../../../src/app/testing/sweep/sweep-text.ts';
-import { traceSql } from '../../statements/trace.ts';
-import { tempDir } from '../../support/until.ts';
+import { nameProgram } from '../../../../src/app/testing/series/again-line.ts';
+import { runCaptured } from '../../../../src/app/testing/program/captured-run.ts';
+import { chooseNodeCount } from '../../../../src/app/testing/commands/series-options.ts';
+import type { StartValues } from '../../../../src/app/commands/clusters/up-options.ts';
+import { deferStartup, planSweep } from '../../../../src/app/testing/sweep/plan.ts';
+import { listUsualFixes } from '../../../../src/app/testing/sweep/advice.ts';
+import { describeFailures } from '../../../../src/app/testing/sweep/failures-text.ts';
+import { excerptOutput } from '../../../../src/app/testing/program/output.ts';
+import { labelRun, weighRun, type TrappedRun } from '../../../../src/app/testing/sweep/result.ts';
+import { gradeSplit } from '../../../../src/app/testing/sweep/split-check.ts';
+import { describeTables } from '../../../../src/app/testing/sweep/run-text.ts';
+import { describeLocations } from '../../../../src/app/testing/sweep/sweep-text.ts';
+import { traceSql } from '../../../statements/trace.ts';
+import { tempDir } from '../../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
   texts.map((statement) => ({

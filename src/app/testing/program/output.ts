@@ -1,6 +1,6 @@
 /** Picks the lines of a program's output that tell what went wrong. */
-import { shortenToCells } from '../../lib/cells.ts';
-import { escapeControls } from '../../lib/controls.ts';
+import { shortenToCells } from '../../../lib/cells.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 import type { CapturedRun } from './captured-run.ts';
 
 /** Blank lines, rules, and the frames of JavaScript, Java, Ruby, Python and PHP. */

@@ -1,12 +1,12 @@
 /** The search for a timeout, on a fake clock. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { planSweep, type Target } from '../../../src/app/testing/sweep/plan.ts';
+import { planSweep, type Target } from '../../../../src/app/testing/sweep/plan.ts';
 import {
   describeUntriedTimeouts,
   orderTraps,
   TimeoutSurvey,
-} from '../../../src/app/testing/sweep/timeouts.ts';
-import { traceSql } from '../../statements/trace.ts';
+} from '../../../../src/app/testing/sweep/timeouts.ts';
+import { traceSql } from '../../../statements/trace.ts';
 
 function planTraps(...statements: string[]): readonly Target[] {
   const commits = statements.map((statement) => {

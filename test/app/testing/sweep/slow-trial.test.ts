@@ -1,12 +1,12 @@
 /** The runs of one slow trap, for programs that are only a function from the delay to their behaviour. */
 import { expect, test } from 'vitest';
-import type { SprungTrap } from '../../../src/app/testing/sweep/job.ts';
-import type { Target } from '../../../src/app/testing/sweep/plan.ts';
-import type { TrappedRun } from '../../../src/app/testing/sweep/result.ts';
-import { trySlowTrap } from '../../../src/app/testing/sweep/slow-trial.ts';
-import { TimeoutSurvey } from '../../../src/app/testing/sweep/timeouts.ts';
-import type { DelayEnd, TrapDelay } from '../../../src/model/commit.ts';
-import { traceSql } from '../../statements/trace.ts';
+import type { SprungTrap } from '../../../../src/app/testing/sweep/job.ts';
+import type { Target } from '../../../../src/app/testing/sweep/plan.ts';
+import type { TrappedRun } from '../../../../src/app/testing/sweep/result.ts';
+import { trySlowTrap } from '../../../../src/app/testing/sweep/slow-trial.ts';
+import { TimeoutSurvey } from '../../../../src/app/testing/sweep/timeouts.ts';
+import type { DelayEnd, TrapDelay } from '../../../../src/model/commit.ts';
+import { traceSql } from '../../../statements/trace.ts';
 
 interface Behaviour {
   readonly endedBy: DelayEnd;

@@ -1,7 +1,7 @@
-import type { Variables } from '../../cluster/servers/client-variables.ts';
-import { formatDuration, waitable } from '../../lib/duration.ts';
+import type { Variables } from '../../../cluster/servers/client-variables.ts';
+import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { OutputFile } from './output-file.ts';
-import { awaitUserProgram, startUserProgram } from '../commands/shared/program/user-program.ts';
+import { awaitUserProgram, startUserProgram } from '../../commands/shared/program/user-program.ts';
 
 export interface CapturedRun {
   /** Null: replab has ended the program at its time limit. */

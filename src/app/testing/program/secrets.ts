@@ -1,5 +1,5 @@
-import { createSecretHider } from '../../lib/command-secrets.ts';
-import type { ProgramHost } from './host.ts';
+import { createSecretHider } from '../../../lib/command-secrets.ts';
+import type { ProgramHost } from '../host.ts';
 
 /** The options that may have a secret from replab.yaml, which the typed words lack. */
 interface SecretOptions {

@@ -4,13 +4,13 @@
  *
  * The proxy cannot tell its clients apart. So only silence proves something: any client, also `--ready` or a probe, may be the server.
  */
-import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import type { Engine } from '../../cluster/servers/kind.ts';
-import { awaitAll } from '../../lib/await-all.ts';
-import { capitalize } from '../../lib/text.ts';
-import { countOpened } from '../../model/address.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
-import { adviseOnConnecting } from './stores.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { Engine } from '../../../cluster/servers/kind.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
+import { capitalize } from '../../../lib/text.ts';
+import { countOpened } from '../../../model/address.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { adviseOnConnecting } from './store-names.ts';
 
 export interface WatchedStore {
   /** Null if replab does not run the database. */

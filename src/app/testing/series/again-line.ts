@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
-import { shortenToCells } from '../../lib/cells.ts';
-import { createSecretHider } from '../../lib/command-secrets.ts';
-import { escapeControls } from '../../lib/controls.ts';
-import { quoteWord } from '../../lib/shell-words.ts';
-import type { ProgramHost } from './host.ts';
+import { shortenToCells } from '../../../lib/cells.ts';
+import { createSecretHider } from '../../../lib/command-secrets.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import type { ProgramHost } from '../host.ts';
 
 /** A single trial needs none of these, and must not replace the files of the whole series. */
 const droppedOptions = new Set(['only', 'all', 'sample', 'junit', 'report', 'accept', 'jobs']);

@@ -1,11 +1,16 @@
 import { existsSync } from 'node:fs';
 import { Document, isMap, isPair, isScalar, isSeq, Scalar, visit, YAMLSeq, type YAMLMap } from 'yaml';
-import type { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { decodeUserText, tooLarge } from '../../cluster/user-files/read.ts';
-import { replaceUserFile } from '../../cluster/user-files/replace.ts';
-import { mistakeInYaml, parseUserYaml, readUserYaml, type UserYaml } from '../../cluster/user-files/yaml.ts';
-import { hideSecrets } from '../../lib/command-secrets.ts';
-import { inputLimits } from '../../lib/input-limits.ts';
+import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { decodeUserText, tooLarge } from '../../../cluster/user-files/read.ts';
+import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
+import {
+  mistakeInYaml,
+  parseUserYaml,
+  readUserYaml,
+  type UserYaml,
+} from '../../../cluster/user-files/yaml.ts';
+import { hideSecrets } from '../../../lib/command-secrets.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 
 /** The names under which each section has the two fields that say what was tried. */
 const sections = {

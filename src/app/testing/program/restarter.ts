@@ -3,7 +3,7 @@
  * server keeps one parent process: the gate of the proxy knows the server's connections by that pid, and would take those of a
  * new process for a probe's. After each exit, the shell asks this process whether to go on.
  */
-import type { UserProgram } from '../commands/shared/program/user-program.ts';
+import type { UserProgram } from '../../commands/shared/program/user-program.ts';
 
 /** The trap lets the shell survive a server that signals its whole group. The pause spares the machine a crash loop at full speed. */
 const loop = `

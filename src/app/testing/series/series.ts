@@ -1,6 +1,6 @@
 /** A series is a sweep or a drill: many trials of one program, spread over the clusters of `--jobs`. */
 import { resolve } from 'node:path';
-import { readRecord } from '../../cluster/state/cluster-record.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import {
   exitCodeOf,
   hasErrorCode,
@@ -8,17 +8,17 @@ import {
   summarizeError,
   toReplabError,
   usageError,
-} from '../../cluster/control/errors/errors.ts';
-import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
-import { clusterDir } from '../../cluster/state/state-dir.ts';
-import { writeOutput } from '../../cluster/user-files/replace.ts';
-import type { Variables } from '../../cluster/servers/client-variables.ts';
-import { awaitAll } from '../../lib/await-all.ts';
-import type { PageRun } from '../report/page/page-data.ts';
-import type { AcceptOptions } from './accepted.ts';
-import type { ProgramSetting } from './captured-run.ts';
-import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost, ProgramStores } from './host.ts';
-import { nameSecondCluster } from './stores.ts';
+} from '../../../cluster/control/errors/errors.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
+import { writeOutput } from '../../../cluster/user-files/replace.ts';
+import type { Variables } from '../../../cluster/servers/client-variables.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
+import type { PageRun } from '../../report/page/page-data.ts';
+import type { AcceptOptions } from '../accepted/accepted.ts';
+import type { ProgramSetting } from '../program/captured-run.ts';
+import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost, ProgramStores } from '../host.ts';
+import { nameSecondCluster } from '../stores/store-names.ts';
 
 export interface SeriesOptions extends HostedOptions, AcceptOptions {
   readonly jobs: number;

@@ -5,13 +5,13 @@
  *     replab drill -c shop --engine postgres --with redis      store 0 is `postgres`, in the cluster shop
  *                                                              store 1 is `redis`, in the cluster shop-redis
  *
- * `src/app/testing/commands/start-stores.ts` starts these clusters.
+ * `src/app/testing/stores/start-stores.ts` starts these clusters.
  */
-import type { Engine } from '../../cluster/servers/kind.ts';
-import { findEngine } from '../../engines/engines.ts';
-import { advise, type Advice } from '../../lib/advice.ts';
-import { joinWithAnd } from '../../lib/text.ts';
-import type { ProgramHost, ProgramStores } from './host.ts';
+import type { Engine } from '../../../cluster/servers/kind.ts';
+import { findEngine } from '../../../engines/engines.ts';
+import { advise, type Advice } from '../../../lib/advice.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import type { ProgramHost, ProgramStores } from '../host.ts';
 
 export interface StoreRef {
   /** 0 for the main store. */

@@ -1,18 +1,18 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { ServeOptions } from '../../../src/app/testing/host.ts';
-import type { WatchedStore } from '../../../src/app/testing/unreached-store.ts';
-import { UserServer } from '../../../src/app/testing/user-server.ts';
+import type { ServeOptions } from '../../../../src/app/testing/host.ts';
+import type { WatchedStore } from '../../../../src/app/testing/stores/unreached-store.ts';
+import { UserServer } from '../../../../src/app/testing/program/user-server.ts';
 import {
   describeError,
   type ErrorDescription,
   type ReplabError,
-} from '../../../src/cluster/control/errors/errors.ts';
-import { hasProc } from '../../../src/cluster/os/proc.ts';
-import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
-import { findEngine } from '../../../src/engines/engines.ts';
-import { tempDir } from '../../support/until.ts';
+} from '../../../../src/cluster/control/errors/errors.ts';
+import { hasProc } from '../../../../src/cluster/os/proc.ts';
+import { reservePorts } from '../../../../src/cluster/servers/process/reserve-ports.ts';
+import { findEngine } from '../../../../src/engines/engines.ts';
+import { tempDir } from '../../../support/until.ts';
 
 test('a server starts again although its port has closed later than its process', async ({ signal }) => {
   const [port] = await reservePorts(1);

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { createSecretHider } from '../../../src/lib/command-secrets.ts';
-import { openAccepted } from '../../../src/app/testing/accepted.ts';
-import { tempDir } from '../../support/until.ts';
+import { createSecretHider } from '../../../../src/lib/command-secrets.ts';
+import { openAccepted } from '../../../../src/app/testing/accepted/accepted.ts';
+import { tempDir } from '../../../support/until.ts';
 
 const words = { results: ['twice'], traps: ['hang'] };
 const twice = (statement: string, ...places: string[]) => ({

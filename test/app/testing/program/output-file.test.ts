@@ -1,7 +1,7 @@
 import { fstatSync, ftruncateSync, writeSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { OutputFile } from '../../../src/app/testing/output-file.ts';
-import { tempDir, until } from '../../support/until.ts';
+import { OutputFile } from '../../../../src/app/testing/program/output-file.ts';
+import { tempDir, until } from '../../../support/until.ts';
 
 test('a huge output loses its start, and later positions stay valid', async () => {
   const output = new OutputFile(tempDir());

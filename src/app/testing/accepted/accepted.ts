@@ -1,14 +1,14 @@
 /** Decides which results a team has accepted. docs/accepting.md has the rules. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { usageError } from '../../cluster/control/errors/errors.ts';
-import { matchExtension } from '../../cluster/user-files/read.ts';
-import { requireWritable } from '../../cluster/user-files/replace.ts';
-import { quoteWord, splitWords } from '../../lib/shell-words.ts';
-import { hidePasswords } from '../../lib/url-password.ts';
-import { hideSecrets } from '../../lib/command-secrets.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { matchExtension } from '../../../cluster/user-files/read.ts';
+import { requireWritable } from '../../../cluster/user-files/replace.ts';
+import { quoteWord, splitWords } from '../../../lib/shell-words.ts';
+import { hidePasswords } from '../../../lib/url-password.ts';
+import { hideSecrets } from '../../../lib/command-secrets.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
-import type { ProgramHost } from './host.ts';
+import type { ProgramHost } from '../host.ts';
 
 export type { AcceptedResult };
 

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
-import { excerptOutput, findLastError } from '../../../src/app/testing/output.ts';
+import { excerptOutput, findLastError } from '../../../../src/app/testing/program/output.ts';
 
 const printError = (properties: object): string =>
   `${inspect(Object.assign(new Error('lost'), properties))}\n`;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { findWriteStops } from '../../../src/app/testing/run/write-stops.ts';
-import { requireKind } from '../../../src/engines/engines.ts';
-import type { ClusterEvent } from '../../../src/model/event.ts';
-import type { ClusterSpec } from '../../../src/model/spec.ts';
+import { findWriteStops } from '../../../../src/app/testing/run/write-stops.ts';
+import { requireKind } from '../../../../src/engines/engines.ts';
+import type { ClusterEvent } from '../../../../src/model/event.ts';
+import type { ClusterSpec } from '../../../../src/model/spec.ts';
 
 type Step = readonly [name: string, node: string | null, fields?: ClusterEvent['fields']];
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { AcceptedResults } from '../../../src/app/testing/accepted.ts';
-import { SweepAcceptor } from '../../../src/app/testing/sweep/acceptance.ts';
-import { judgeTrappedRun } from '../../../src/app/testing/sweep/judge-run.ts';
-import { planSweep } from '../../../src/app/testing/sweep/plan.ts';
-import { labelRun, pickGravest, type RunJudgement } from '../../../src/app/testing/sweep/result.ts';
-import { CleanRuns } from '../../../src/app/testing/sweep/datasets/clean-runs.ts';
-import { playTrap } from './sweep/traces/play.ts';
+import type { AcceptedResults } from '../../../../src/app/testing/accepted/accepted.ts';
+import { SweepAcceptor } from '../../../../src/app/testing/sweep/acceptance.ts';
+import { judgeTrappedRun } from '../../../../src/app/testing/sweep/judge-run.ts';
+import { planSweep } from '../../../../src/app/testing/sweep/plan.ts';
+import { labelRun, pickGravest, type RunJudgement } from '../../../../src/app/testing/sweep/result.ts';
+import { CleanRuns } from '../../../../src/app/testing/sweep/datasets/clean-runs.ts';
+import { playTrap } from './traces/play.ts';
 
 /** Judges a run that has ended with exit 1. Without `compares`, replab reads no data, as with --verify. */
 async function judgeFailed(cleanScript: string, script: string, compares: boolean) {

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import type { ProgramHost } from '../../../src/app/testing/host.ts';
-import { Series, type SeriesOptions } from '../../../src/app/testing/series.ts';
-import { tempDir } from '../../support/until.ts';
+import type { ProgramHost } from '../../../../src/app/testing/host.ts';
+import { Series, type SeriesOptions } from '../../../../src/app/testing/series/series.ts';
+import { tempDir } from '../../../support/until.ts';
 
 function buildSeries(parts: object) {
   const host = {

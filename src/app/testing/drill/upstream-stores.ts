@@ -1,23 +1,23 @@
 /** `drill --upstream` starts no cluster. It gives the program the address of a proxy before a server of the user. */
 import { tmpdir } from 'node:os';
-import { createProgramHider } from '../program-secrets.ts';
+import { createProgramHider } from '../program/secrets.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { reservePorts } from '../../../cluster/servers/process/reserve-ports.ts';
 import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { engines } from '../../../engines/engines.ts';
 import { capitalize } from '../../../lib/text.ts';
-import { DrilledUpstream, isAccepting, type UpstreamServer } from '../drill/drilled-upstream.ts';
-import { upstreamStore, type DrillHost, type DrillStores, type JobStores } from '../drill/job-stores.ts';
-import { drillScenarios, listChecked } from '../drill/scenarios.ts';
-import { readUpstream, type UpstreamAddress } from '../drill/upstream-address.ts';
+import { DrilledUpstream, isAccepting, type UpstreamServer } from './drilled-upstream.ts';
+import { upstreamStore, type DrillHost, type DrillStores, type JobStores } from './job-stores.ts';
+import { drillScenarios, listChecked } from './scenarios.ts';
+import { readUpstream, type UpstreamAddress } from './upstream-address.ts';
 import type { CheckName } from '../host.ts';
 import { isSchemeOf } from '../../commands/shared/project/connection-strings.ts';
 import { isChecked, isNamed } from '../../commands/clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../../commands/clusters/env-option.ts';
 import { guardDatabase, type DatabaseGuard } from '../../commands/clusters/guard-database.ts';
 import type { Context } from '../../cli/command.ts';
-import { checkCommand, nameNewCluster, writePage, type CommandValues } from './program-cluster.ts';
+import { checkCommand, nameNewCluster, writePage, type CommandValues } from '../stores/program-cluster.ts';
 
 export async function hostUpstream(
   context: Context,

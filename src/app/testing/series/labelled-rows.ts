@@ -1,5 +1,5 @@
-import { escapeControls } from '../../lib/controls.ts';
-import { fold, textWidth } from '../../lib/fold.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { fold, textWidth } from '../../../lib/fold.ts';
 
 interface RowLayout {
   labelLines(label: string, lines: readonly string[], paint: (text: string) => string): readonly string[];

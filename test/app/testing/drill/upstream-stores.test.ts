@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseNamedUrl } from '../../../../src/app/commands/clusters/env-option.ts';
-import { buildUpstreamEnv } from '../../../../src/app/testing/commands/program-upstream.ts';
+import { buildUpstreamEnv } from '../../../../src/app/testing/drill/upstream-stores.ts';
 import { readUpstream } from '../../../../src/app/testing/drill/upstream-address.ts';
 
 const own = { REPLAB_CLUSTER: null, REPLAB_PROXY_HOST: '127.0.0.1', REPLAB_PROXY_PORT: '9' };
