@@ -1,11 +1,10 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { summarizeClusters } from '../../../cluster/state/attach.ts';
 import { quoteLiterally } from '../../../lib/shell-words.ts';
-import { nameSecondCluster } from '../../testing/stores/store-names.ts';
+import { nameSecondCluster, withOption } from './second-store.ts';
 import { defineCommand } from '../../cli/command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
-import { withOption } from './second-store.ts';
 import { startOptions } from './up-options.ts';
 
 export const envCommand = defineCommand({

@@ -1,14 +1,9 @@
 /** `--with` gives a program a second store: an ordinary Redis cluster beside its SQL database, which is the main store. */
-import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { formatEngineFlags, hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { readChoice } from '../../../cluster/servers/server-choice.ts';
-import { engineWords, findEngineOf, secondStoreWords } from '../../../engines/engine-names.ts';
-import { engines } from '../../../engines/engines.ts';
+import { secondStoreWords } from '../../../engines/engine-names.ts';
 import { parsedOption, UsageError, withCompletion } from '../../cli/params.ts';
 import { fixedAnd } from '../../cli/completes.ts';
 import { listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
-
-const mainEngines = engines.filter((engine) => engine.database !== null && hasSql(engine));
 
 export const withOption = withCompletion(
   fixedAnd([...secondStoreWords, 'none'], () => listDownloadWords(secondStoreWords)),
@@ -28,24 +23,6 @@ function parseSecondStore(given: string): string | null {
   );
 }
 
-/** The engines of a program's stores, the main one first. Throws `usage` for an unsupported pair. */
-export function listStores(
-  command: string,
-  options: Readonly<Record<'engine' | 'with', string | null>>,
-): readonly string[] {
-  const main = findEngineOf(options.engine);
-  if (options.with === null) return [main.name];
-  if (mainEngines.includes(main)) return [main.name, findEngineOf(options.with).name];
-  throw usageError(
-    command,
-    `--with needs an SQL database as the main store: ${formatEngineFlags(mainEngines)}. To start only one store, name it in --engine, and remove --with or pass \`--with none\`.`,
-  );
-}
-
-/** Splits a value of `--only`, such as `redis:3`, into the engine of a store and the rest. */
-export function splitStore(given: string): { readonly store: string | null; readonly rest: string } {
-  const [word = ''] = given.split(':');
-  return engineWords.includes(word)
-    ? { store: findEngineOf(word).name, rest: given.slice(word.length + 1) }
-    : { store: null, rest: given };
+export function nameSecondCluster(main: string): string {
+  return `${main}-redis`;
 }

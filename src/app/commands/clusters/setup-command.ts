@@ -3,7 +3,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { watchProgramCalls } from '../../../cluster/state/program-calls.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
-import { adviseOnConnecting } from '../../testing/stores/store-names.ts';
+import { adviseOnConnecting } from '../shared/program/connection-advice.ts';
 import { awaitUserProgram, startUserProgram } from '../shared/program/user-program.ts';
 import type { Context } from '../../cli/command.ts';
 import { withCluster } from '../shared/with-cluster.ts';

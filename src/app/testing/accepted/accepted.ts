@@ -7,8 +7,9 @@ import { requireWritable } from '../../../cluster/user-files/replace.ts';
 import { quoteWord, splitWords } from '../../../lib/shell-words.ts';
 import { hidePasswords } from '../../../lib/url-password.ts';
 import { hideSecrets } from '../../../lib/command-secrets.ts';
+import type { Context } from '../../cli/command.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
-import type { ProgramHost } from '../host.ts';
 
 export type { AcceptedResult };
 
@@ -33,7 +34,7 @@ export interface AcceptedResults {
 }
 
 export function locateAccepted(
-  { optionsFile }: Pick<ProgramHost, 'optionsFile'>,
+  { optionsFile }: Pick<Context, 'optionsFile'>,
   { accepted }: AcceptOptions,
 ): string {
   return accepted ?? matchExtension(join(dirname(optionsFile ?? '.'), 'replab.accepted.yaml'));
@@ -41,15 +42,15 @@ export function locateAccepted(
 
 /** Throws `usage`, so call it before the cluster starts. */
 export async function openAccepted(
-  host: Pick<ProgramHost, 'optionsFile' | 'hideSecrets'>,
+  context: Context,
+  { command, hideSecrets: hide }: Pick<TestedProgram, 'command' | 'hideSecrets'>,
   section: AcceptedSection,
-  command: readonly string[],
   options: AcceptOptions,
   allowed: AcceptedWords,
 ): Promise<AcceptedResults> {
   const { accept, accepted } = options;
   const owner = section === 'stale-reads' ? 'run' : section;
-  const path = locateAccepted(host, options);
+  const path = locateAccepted(context, options);
   if (accept && path === 'none')
     throw usageError(owner, '--accept needs a file to write, but --accepted is none.');
   if (accept) requireWritable(owner, path);
@@ -58,7 +59,6 @@ export async function openAccepted(
   else if (!existsSync(path))
     throw usageError(owner, `--accepted names ${path}, but there is no such file. --accept makes it.`);
   const { AcceptedFile } = await import('./accepted-file.ts');
-  const hide = host.hideSecrets;
   const clean = (result: AcceptedResult): AcceptedResult => hideInResult(result, hide);
   const readFile = () => new AcceptedFile(owner, path, section, allowed, hide);
   // The parsed YAML is many times larger than its entries, so only these stay in memory.

@@ -22,7 +22,7 @@ import { pickModeOptions, withModeFlags } from '../../commands/shared/mode-optio
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
 import { defineCheckOption, isNamed, type CheckValues } from '../../commands/clusters/check-option.ts';
-import { splitStore } from '../../commands/clusters/second-store.ts';
+import { splitStore } from '../stores/store-names.ts';
 import { offerEngines, startOptions, type StartValues } from '../../commands/clusters/up-options.ts';
 
 const mode = 'single-leader';
@@ -198,22 +198,15 @@ export const drillCommand = defineCommand({
           'drill',
           `--upstream starts no cluster, so it does not work with --${typed}.${isTyped('upstream') ? '' : ' For a cluster, add `--upstream none`.'}`,
         );
-      const { hostUpstream } = await import('../drill/upstream-stores.ts');
-      return runDrill(await hostUpstream(context, command, { ...values, upstream }), {
-        ...values,
-        promisesNoLoss: false,
-      });
+      const { readUpstreamProgram } = await import('../drill/upstream-stores.ts');
+      const { program, check } = await readUpstreamProgram(context, command, { ...values, upstream });
+      return runDrill(context, program, { ...values, check, promisesNoLoss: false });
     }
 
     const start = shapeCluster(values);
-    const host = await (
-      await import('../stores/program-cluster.ts')
-    ).hostProgram(context, 'drill', command, start);
-    const { hostClusters } = await import('../drill/cluster-stores.ts');
-    return runDrill(hostClusters(host, options['leave-up']), {
-      ...start,
-      promisesNoLoss: promisesNoLoss(start),
-    });
+    const { readProgram } = await import('../program/tested-program.ts');
+    const program = await readProgram(context, 'drill', command, start);
+    return runDrill(context, program, { ...start, promisesNoLoss: promisesNoLoss(start) });
   },
 });
 

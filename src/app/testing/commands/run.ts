@@ -46,10 +46,9 @@ export const runProgramCommand = defineCommand({
   removesCluster: () => true,
   unwindMs: 8000,
   async run(context, { args: { command }, options }) {
-    const host = await (
-      await import('../stores/program-cluster.ts')
-    ).hostProgram(context, 'run', command, options);
+    const { readProgram } = await import('../program/tested-program.ts');
+    const program = await readProgram(context, 'run', command, options);
     const { runOnNewCluster } = await import('../run/run-on-cluster.ts');
-    return runOnNewCluster(host, options, predictCluster(context, options));
+    return runOnNewCluster(context, program, options, predictCluster(context, options));
   },
 });

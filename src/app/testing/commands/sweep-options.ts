@@ -19,7 +19,7 @@ import {
 import { files, fixed } from '../../cli/completes.ts';
 import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
-import { splitStore } from '../../commands/clusters/second-store.ts';
+import { splitStore } from '../stores/store-names.ts';
 import type { StartValues } from '../../commands/clusters/up-options.ts';
 import { sweptEffects, type Selection } from '../sweep/plan.ts';
 

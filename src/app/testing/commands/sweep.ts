@@ -2,11 +2,11 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findsCommits, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
 import { defineCommand } from '../../cli/command.ts';
+import { isChecked, isNamed, defineCheckOption } from '../../commands/clusters/check-option.ts';
 import { withModeFlags } from '../../commands/shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption } from './series-options.ts';
 import { programArgument } from './serve-options.ts';
 import { requireSweepable, sweepOptions, sweptEngines } from './sweep-options.ts';
-import { defineCheckOption } from '../../commands/clusters/check-option.ts';
 import { offerEngines, startOptions } from '../../commands/clusters/up-options.ts';
 
 export const sweepCommand = defineCommand({
@@ -57,18 +57,17 @@ export const sweepCommand = defineCommand({
     if (options.hold === 0)
       throw usageError('sweep', '--hold has to be more than 0, and more than your timeout.');
     const start = { ...options, nodes: chooseNodeCount(options), isResetOften: true } as const;
-    const host = await (
-      await import('../stores/program-cluster.ts')
-    ).hostProgram(context, 'sweep', command, start);
+    const { readProgram } = await import('../program/tested-program.ts');
+    const program = await readProgram(context, 'sweep', command, start);
     requireSweepable(options);
     const { sweepOnNewCluster } = await import('../sweep/sweep-on-cluster.ts');
-    return sweepOnNewCluster(host, {
-      ...options,
+    return sweepOnNewCluster(context, program, {
+      ...start,
       seed: context.rng.seed,
       strict: !options['no-strict'],
-      checksSplits: host.isChecked('split-values'),
-      checksTimeouts: host.isChecked('timeouts'),
-      namesTimeouts: host.isNamed('timeouts'),
+      checksSplits: isChecked(options, 'split-values'),
+      checksTimeouts: isChecked(options, 'timeouts'),
+      namesTimeouts: isNamed(options, 'timeouts'),
     });
   },
 });

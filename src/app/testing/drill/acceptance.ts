@@ -1,8 +1,10 @@
 import { engineNames } from '../../../engines/engines.ts';
+import type { Context } from '../../cli/command.ts';
 import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted/accepted.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
 import { prefixStore } from '../stores/store-names.ts';
 import { drillChecks } from './findings.ts';
-import { upstreamStore, type DrillHost } from './job-stores.ts';
+import { upstreamStore } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';
 import { isCheckedAt } from './plan.ts';
 import { weighScenario, type DrillReport, type ScenarioEntry, type ScenarioRun } from './result.ts';
@@ -19,19 +21,18 @@ export class DrillAcceptor {
   /** For each store, the results of the checks that are off. This drill cannot show that they no longer occur. */
   readonly #unchecked: readonly (readonly string[])[];
 
-  private constructor(file: AcceptedResults, host: DrillHost, options: DrillOptions) {
+  private constructor(file: AcceptedResults, stores: readonly string[], options: DrillOptions) {
     this.#file = file;
-    this.#stores = host.stores;
-    this.#unchecked = host.stores.map((_, at) => [
-      ...drillChecks.flatMap((check) =>
-        isCheckedAt(host, options, check, at) ? [] : drillVerdicts[check].label,
-      ),
+    this.#stores = stores;
+    this.#unchecked = stores.map((_, at) => [
+      ...drillChecks.flatMap((check) => (isCheckedAt(options, check, at) ? [] : drillVerdicts[check].label)),
       ...(options.count === null ? [drillVerdicts['wrong-count'].label] : []),
     ]);
   }
 
   static async open(
-    host: DrillHost,
+    context: Context,
+    { stores, hideSecrets }: TestedProgram,
     serve: string,
     probe: readonly string[],
     options: DrillOptions,
@@ -40,11 +41,9 @@ export class DrillAcceptor {
       weight === 'failure' ? label : [],
     );
     const words = { results, statements: scenarioNames, traps: [...engineNames, upstreamStore] };
-    return new DrillAcceptor(
-      await openAccepted(host, 'drill', ['--serve', serve, '--', ...probe], options, words),
-      host,
-      options,
-    );
+    const command = ['--serve', serve, '--', ...probe];
+    const file = await openAccepted(context, { command, hideSecrets }, 'drill', options, words);
+    return new DrillAcceptor(file, stores, options);
   }
 
   mark(run: ScenarioRun): ScenarioRun {

@@ -5,26 +5,31 @@ import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { readerFailure } from '../../../model/commit.ts';
 import { isReaderFailure } from '../../../model/trap-outcomes.ts';
-import type { ProgramCluster, ProgramHost } from '../host.ts';
+import type { Context } from '../../cli/command.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
+import { type StoresRequest, ProgramCluster } from '../stores/program-cluster.ts';
 import { DrilledCluster } from './drilled-cluster.ts';
-import type { DrillHost, DrillStores, JobStores, ScenarioStores } from './job-stores.ts';
+import type { DrillStores, JobStores, ScenarioStores } from './job-stores.ts';
+import type { DrillOptions } from './options.ts';
 import type { DrillTask } from './plan.ts';
 import { drillScenarios } from './scenarios.ts';
 
-/** `mayStayUp`: the user may inspect the clusters after the drill. */
-export function hostClusters(host: ProgramHost, mayStayUp: boolean): DrillHost {
-  return { ...host, start: async (...args) => toDrillStores(await host.start(...args), mayStayUp) };
-}
-
-function toDrillStores(cluster: ProgramCluster, mayStayUp: boolean): DrillStores {
+export async function startClusters(
+  context: Context,
+  program: TestedProgram,
+  options: DrillOptions,
+  request: StoresRequest,
+): Promise<DrillStores> {
+  const cluster = await ProgramCluster.start(context, 'drill', program, options, request);
   const open: DrillStores['open'] = (work, signal) =>
     cluster.useAll(async (connections) => {
       // A drill compares no data, and each pause between two probes would make the servers read all of theirs.
       // But `status` needs the digests of a cluster that stays up.
-      if (!mayStayUp) for (const connection of connections) await connection.request('end-digests', {});
+      if (!options['leave-up'])
+        for (const connection of connections) await connection.request('end-digests', {});
       return await work(new OpenClusters(cluster, connections));
     }, signal);
-  return { ...cluster, open };
+  return Object.assign(cluster, { open });
 }
 
 export class OpenClusters implements JobStores {
@@ -53,7 +58,8 @@ export class OpenClusters implements JobStores {
           addresses: at === storeIndex ? drillScenarios[scenario].addresses : ['close', 'close'],
           isWarm: at === storeIndex && this.#isWarm,
           canDropPackets,
-          findDrops: this.#cluster.findDrops,
+          findDrops: async (...args) =>
+            (await import('../../commands/status/lost/drops.ts')).findDrops(...args),
         }),
       ),
     );

@@ -5,13 +5,14 @@ import {
   usageError,
 } from '../../../cluster/control/errors/errors.ts';
 import { shortDuration } from '../../../lib/duration.ts';
+import type { Context } from '../../cli/command.ts';
+import { isNamed, type DrillCheck } from '../../commands/clusters/check-option.ts';
 import { runCaptured, type CapturedRun } from '../program/captured-run.ts';
-import type { DrillCheck } from '../host.ts';
 import type { Series } from '../series/series.ts';
 import { closedPortsVariable } from '../../commands/shared/program/restricted-spawn.ts';
 import { UserServer } from '../program/user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
-import type { DrillHost, DrillStores, JobStores } from './job-stores.ts';
+import type { DrillStores, JobStores, DrilledProgram } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';
 import { isCheckedAt, nameTask, type DrillTask } from './plan.ts';
 import { Prober } from './prober.ts';
@@ -30,7 +31,8 @@ import {
 
 /** All jobs share this. */
 export interface JobParts {
-  readonly host: DrillHost;
+  readonly context: Context;
+  readonly program: DrilledProgram;
   readonly options: DrillOptions;
   readonly series: Series<DrillStores>;
   readonly result: DrillResult;
@@ -136,7 +138,7 @@ export class DrillJob {
   }
 
   async #reset(task: DrillTask): Promise<void> {
-    this.#parts.host.progress(`${nameTask(task)}: resetting the data`);
+    this.#parts.context.progress(`${nameTask(task)}: resetting the data`);
     await this.#stores.reset!();
     this.#mayBeDamaged = false;
   }
@@ -184,8 +186,8 @@ export class DrillJob {
 
   /** Adds each part to `started` as soon as it exists. */
   async #startTrial(task: DrillTask, label: string, started: Started): Promise<ScenarioTrial> {
-    const { host, options, series, canDropPackets, takeProbeNumber } = this.#parts;
-    const progress = (line: string): void => host.progress(`${label}: ${line}`);
+    const { context, program, options, series, canDropPackets, takeProbeNumber } = this.#parts;
+    const progress = (line: string): void => context.progress(`${label}: ${line}`);
     this.#requireNeed(task);
     progress('preparing the database');
     const stores = await this.#stores.prepare(task, canDropPackets);
@@ -193,28 +195,32 @@ export class DrillJob {
 
     const setting = {
       ...series.buildSetting(this.#index, this.#stores.dir, await this.#stores.buildEnv()),
-      hide: host.upstream?.hidePassword,
+      hide: program.upstream?.hidePassword,
       signal: this.#signal,
     };
     started.server = new UserServer(options, setting);
     progress(started.server.describeWait());
     const watched = [stores.database, stores.otherStore].filter((store) => store !== undefined);
-    await started.server.require(host, task.storeIndex === 0 ? watched : watched.toReversed());
-    started.prober = new Prober(host.argv, setting, stores.database, takeProbeNumber);
+    await started.server.require(
+      context,
+      program.guard,
+      task.storeIndex === 0 ? watched : watched.toReversed(),
+    );
+    started.prober = new Prober(program.argv, setting, stores.database, takeProbeNumber);
 
     const scenario = drillScenarios[task.scenario];
     const { verify, count, timeout, only } = options;
     // With --upstream, these commands inspect the user's own database, in whatever way.
     const unrestricted = { ...setting, variables: { ...setting.variables, [closedPortsVariable]: null } };
-    const inspecting = host.upstream === undefined ? setting : unrestricted;
+    const inspecting = program.upstream === undefined ? setting : unrestricted;
     const toRunner = (line: string | null): (() => Promise<CapturedRun>) | null =>
       line === null ? null : () => runCaptured(['/bin/sh', '-c', line], inspecting, timeout ?? verifyMs);
-    const isChecked = (check: DrillCheck): boolean => isCheckedAt(host, options, check, task.storeIndex);
+    const isChecked = (check: DrillCheck): boolean => isCheckedAt(options, check, task.storeIndex);
     const hasCheck = scenario.check !== undefined && isChecked(scenario.check);
     started.trial = new ScenarioTrial({
       ...stores,
       isSecondStore: task.storeIndex > 0,
-      needsMainStore: host.isNamed('wrong-database'),
+      needsMainStore: isNamed(options, 'wrong-database'),
       scenario,
       withinMs: options.within,
       outageMs: options.outage,
@@ -224,7 +230,7 @@ export class DrillJob {
       count: toRunner(count),
       mayStayUp: options['leave-up'],
       isChecked,
-      isNamed: (check) => host.isNamed(check),
+      isNamed: (check) => isNamed(options, check),
       idleRate: (this.#idleRates[task.storeIndex] ??= {}),
       isAskedFor: hasCheck || only.some((selection) => selection.scenario === task.scenario),
       progress,
@@ -243,15 +249,20 @@ export class DrillJob {
     }
 
     if (!(error instanceof ScenarioStop)) throw error;
+    const { context, program } = this.#parts;
     // `--ready true` also passes for a worker that cannot start.
     if (prober?.hasPassedSince(0) === false && server!.exit !== null)
-      await server!.refuse(this.#parts.host, `ended with exit ${server!.exit} before a probe had passed`);
+      await server!.refuse(
+        context,
+        program.guard,
+        `ended with exit ${server!.exit} before a probe had passed`,
+      );
     return error;
   }
 
   #requireNeed(task: DrillTask): void {
     const { needs, upstreamTitle } = drillScenarios[task.scenario];
-    if (this.#parts.host.upstream !== undefined && upstreamTitle === undefined)
+    if (this.#parts.program.upstream !== undefined && upstreamTitle === undefined)
       throw new ScenarioStop('does-not-apply', 'it needs a cluster, and --upstream breaks only connections');
     if (needs !== undefined && this.#parts.has[task.storeIndex]![needs] === false)
       throw new ScenarioStop('does-not-apply', unmetNeeds[needs]);

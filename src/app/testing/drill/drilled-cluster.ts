@@ -17,7 +17,6 @@ import { conditionIn } from '../../../modes/conditions.ts';
 import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { ProgramCluster } from '../host.ts';
 import { measureTraffic } from '../stores/unreached-store.ts';
 import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
 import { probeFixes } from './probe-advice.ts';
@@ -42,11 +41,12 @@ export const clusterWords: DatabaseWords = {
 export type DropCounts = Readonly<Record<FailoverDrop['acknowledged'], number>> &
   Pick<FailoverDrop, 'unknown'>;
 
-interface ClusterPlan extends Pick<ProgramCluster, 'findDrops'> {
+interface ClusterPlan {
   readonly addresses: AddressPlan;
   readonly canDropPackets: boolean;
   /** The server of an earlier scenario has used the nodes. */
   readonly isWarm: boolean;
+  readonly findDrops: (cluster: ClusterConnection, afterEvent: number) => Promise<readonly FailoverDrop[]>;
 }
 
 /** Breaks the real nodes of one of replab's clusters, through its supervisor. */
@@ -64,7 +64,7 @@ export class DrilledCluster implements DrilledDatabase {
   onStep: (text: string) => void = () => {};
   readonly #cluster: ClusterConnection;
   readonly #before: Snapshot;
-  readonly #findDrops: ProgramCluster['findDrops'];
+  readonly #findDrops: ClusterPlan['findDrops'];
 
   private constructor(cluster: ClusterConnection, before: Snapshot, plan: ClusterPlan) {
     this.#cluster = cluster;

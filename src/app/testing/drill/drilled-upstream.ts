@@ -22,7 +22,7 @@ import { isSilencing, type AddressBehaviour, type AddressConnections } from '../
 import { clientEndpoint } from '../../../model/link-endpoint.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { adviseOnConnecting } from '../stores/store-names.ts';
+import { adviseOnConnecting } from '../../commands/shared/program/connection-advice.ts';
 import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
 import { probeFixes } from './probe-advice.ts';
 import { OutsideCause } from './verdicts.ts';

@@ -1,6 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { capitalize } from '../../../lib/text.ts';
+import { isNamed } from '../../commands/clusters/check-option.ts';
 import { jobsAdvice } from '../program/user-server.ts';
 import { DrillJob, type JobParts } from './drill-job.ts';
 import type { DrillStores, JobStores } from './job-stores.ts';
@@ -68,9 +69,9 @@ export class Driller {
       const isUnconnected = outcome instanceof ScenarioStop && outcome.kind === 'unconnected';
       const isBadProbe = outcome instanceof ScenarioStop && outcome.kind === 'bad-probe';
       const hasFailedCommand = outcome instanceof ScenarioStop && outcome.details.errors !== undefined;
-      if (isUnconnected || isBadProbe || hasFailedCommand) this.#parts.host.explainClosedPorts();
+      if (isUnconnected || isBadProbe || hasFailedCommand) this.#parts.program.guard.explainClosedPorts();
       // A probe with a typo makes no connection either, so by default the drill ends as not decided.
-      if (isUnconnected && this.#parts.host.isNamed('wrong-database')) throw refuseUnconnected(outcome);
+      if (isUnconnected && isNamed(this.#parts.options, 'wrong-database')) throw refuseUnconnected(outcome);
       const judgement = outcome instanceof ScenarioStop ? outcome.toJudgement() : outcome;
       const run = { ...names, ...judgement, tookMs: Math.round(performance.now() - beganMs), output, course };
       this.#parts.addRun(run);

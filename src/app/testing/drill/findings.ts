@@ -3,7 +3,7 @@
  * Otherwise a lost write or a failed read is a note that names the check. `isCheckedAt` in plan.ts says which checks are on.
  */
 import { count } from '../../../lib/text.ts';
-import type { DrillCheck } from '../host.ts';
+import type { DrillCheck } from '../../commands/clusters/check-option.ts';
 import type { RequestSurge } from './request-rate.ts';
 import type { LostWrites, ScenarioJudgement } from './verdicts.ts';
 

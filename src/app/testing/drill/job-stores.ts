@@ -1,16 +1,17 @@
 /** The stores of one job, which last from one scenario to the next: replab's clusters, or the server of `--upstream`. */
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
-import type { ProgramHost, ProgramStores } from '../host.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
+import type { ProgramStores } from '../stores/program-cluster.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
 import type { DrillTask } from './plan.ts';
 import type { UpstreamAddress } from './upstream-address.ts';
 
-/** Stands for the engine of `--upstream` in `ProgramHost.stores`, and so in the file of accepted results. */
+/** Stands for the engine of `--upstream` in `TestedProgram.stores`, and so in the file of accepted results. */
 export const upstreamStore = 'upstream';
 
-export interface DrillHost extends ProgramHost<DrillStores> {
-  readonly upstream?: Pick<UpstreamAddress, 'label' | 'hidePassword'>;
+export interface DrilledProgram extends TestedProgram {
+  readonly upstream?: UpstreamAddress;
 }
 
 export interface DrillStores extends ProgramStores {

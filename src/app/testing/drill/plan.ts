@@ -1,8 +1,8 @@
 /** Chooses the scenarios of a drill for each store. */
 import { findEngine } from '../../../engines/engines.ts';
-import type { DrillCheck } from '../host.ts';
+import { type DrillCheck, isChecked, isNamed } from '../../commands/clusters/check-option.ts';
 import { prefixStore, referToStore, type StoreRef } from '../stores/store-names.ts';
-import { upstreamStore, type DrillHost } from './job-stores.ts';
+import { upstreamStore } from './job-stores.ts';
 import type { DrillOptions, ScenarioSelection } from './options.ts';
 import { drillScenarios, scenarioNames, type ScenarioName } from './scenarios.ts';
 
@@ -19,32 +19,29 @@ export interface DrillPlan {
   readonly leftOut: readonly ScenarioName[];
 }
 
-type CheckHost = Pick<DrillHost, 'isChecked' | 'isNamed'>;
-
 /**
  * Whether a check judges the scenarios of this store. A correct server loses writes under asynchronous replication, so unless
  * the user names `lost-writes`, it needs `--sync`, which applies only to the main store.
  */
 export function isCheckedAt(
-  host: CheckHost,
-  { promisesNoLoss }: Pick<DrillOptions, 'promisesNoLoss'>,
+  options: Pick<DrillOptions, 'check' | 'promisesNoLoss'>,
   check: DrillCheck,
   storeIndex: number,
 ): boolean {
-  const applies = check !== 'lost-writes' || host.isNamed(check) || (promisesNoLoss && storeIndex === 0);
-  return applies && host.isChecked(check);
+  const applies =
+    check !== 'lost-writes' || isNamed(options, check) || (options.promisesNoLoss && storeIndex === 0);
+  return applies && isChecked(options, check);
 }
 
 /** The scenario of a check that is on counts as a usual one. */
 export function planDrill(
-  host: CheckHost & Pick<DrillHost, 'stores'>,
-  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'promisesNoLoss'>,
+  stores: readonly string[],
+  options: Pick<DrillOptions, 'only' | 'all' | 'count' | 'check' | 'promisesNoLoss'>,
 ): DrillPlan {
-  const { stores } = host;
   const { only, all, count } = options;
   const hasCheck = ({ scenario, storeIndex }: DrillTask): boolean => {
     const { check } = drillScenarios[scenario];
-    return check !== undefined && isCheckedAt(host, options, check, storeIndex);
+    return check !== undefined && isCheckedAt(options, check, storeIndex);
   };
 
   const candidates = stores

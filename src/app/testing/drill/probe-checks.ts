@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { findLastError } from '../program/output.ts';
-import { adviseOnConnecting } from '../stores/store-names.ts';
+import { adviseOnConnecting } from '../../commands/shared/program/connection-advice.ts';
 import type { UserServer } from '../program/user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
 import type { HolderParts } from './hold-queries.ts';

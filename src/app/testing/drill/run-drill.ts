@@ -12,16 +12,19 @@ import { availableParallelism } from 'node:os';
 import { whyNoPacketLoss } from '../../../cluster/os/packet-loss.ts';
 import { dropFolder } from '../../../lib/shell-words.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
+import { isNamed } from '../../commands/clusters/check-option.ts';
 import { formatAgain } from '../series/again-line.ts';
-import type { ProgramResult } from '../host.ts';
 import { Series } from '../series/series.ts';
+import type { StoresRequest } from '../stores/program-cluster.ts';
 import { adviseOnLeftUp, describeLeftUp, listSecondStore } from '../stores/store-names.ts';
 import { DrillAcceptor } from './acceptance.ts';
+import { startClusters } from './cluster-stores.ts';
 import { formatDrillJunit } from './drill-junit.ts';
 import { buildDrillPage } from './drill-page.ts';
 import { describeDrillEnd, describeScenario } from './drill-text.ts';
 import { Driller } from './driller.ts';
-import type { DrillHost, DrillStores } from './job-stores.ts';
+import type { DrillStores, DrilledProgram } from './job-stores.ts';
 import type { DrillOptions, ScenarioSelection } from './options.ts';
 import { answersLoading, nameTask, planDrill, selectsTask, type DrillTask } from './plan.ts';
 import {
@@ -52,7 +55,7 @@ const secondStoreLimit =
   'To find a retry that writes twice to Redis, run `--only redis:lose-reply` with a --count of its data.';
 
 /**
- * Plans the scenarios, lets `Driller` run them, and builds the report. `host.command` is the probe, and `options.serve`
+ * Plans the scenarios, lets `Driller` run them, and builds the report. `program.command` is the probe, and `options.serve`
  * the command that starts the server.
  *
  * - A store is a database of the server; `--with` adds a second. A task is one scenario on one store.
@@ -61,13 +64,17 @@ const secondStoreLimit =
  * - A doubt is a reason why the result is inconclusive (exit code 2).
  * - The `acceptor` knows the failures that the user has recorded with `--accept`. These do not fail the drill.
  */
-export async function runDrill(host: DrillHost, options: DrillOptions): Promise<ProgramResult> {
-  const { command: probe, stores, upstream } = host;
+export async function runDrill(
+  context: Context,
+  program: DrilledProgram,
+  options: DrillOptions,
+): Promise<DocumentResult> {
+  const { command: probe, stores, upstream } = program;
   const hidePassword = (text: string): string => upstream?.hidePassword(text) ?? text;
 
   // Plan the tasks. Some checks need a scenario of their own, as `--check lost-writes` does.
-  const checkedScenarios = listChecked((check) => host.isNamed(check));
-  const { tasks, leftOut } = planDrill(host, options);
+  const checkedScenarios = listChecked((check) => isNamed(options, check));
+  const { tasks, leftOut } = planDrill(stores, options);
   const taskNames = tasks.map(nameTask);
   const storeFeatures = stores.map((engine) => ({ loading: answersLoading(engine) }));
   const scenarios = [...new Set(tasks.map(({ scenario }) => scenario))];
@@ -76,24 +83,32 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
   const canDropPackets = await checkSystem(scenarios, result);
   const jobs = Math.min(options.jobs, tasks.length);
-  const series = new Series(host, 'drill', { ...options, jobs }, result);
+  const series = new Series({
+    context,
+    program,
+    name: 'drill',
+    options: { ...options, jobs },
+    result,
+    startStores: (request) => startJobStores(context, program, options, request),
+  });
 
   // Accepted failures are filed under the two commands, without their passwords.
   const serve = hidePassword(dropFolder(options.serve));
-  const acceptor = await DrillAcceptor.open(host, serve, probe.map(hidePassword), options);
+  const acceptor = await DrillAcceptor.open(context, program, serve, probe.map(hidePassword), options);
 
   // The driller calls `addRun` when a task has ended, so its result is printed at once.
-  const toReported = (run: ScenarioRun): ReportedRun => addAgainLine(host, acceptor.mark(run), hidePassword);
+  const toReported = (run: ScenarioRun): ReportedRun =>
+    addAgainLine(context, program, acceptor.mark(run), hidePassword);
   const addRun = (run: ScenarioRun): void => {
     result.runs.push(run);
     const doubts = describeUnmet(options.only, checkedScenarios, tasks, result.runs);
     for (const doubt of doubts) result.doubts.add(doubt);
-    host.show((style, columns) => describeScenario(toReported(run), style, columns));
+    context.show((style, columns) => describeScenario(toReported(run), style, columns));
   };
   const isNewFailure = (run: ScenarioRun): boolean =>
     !options.accept && weighScenario(acceptor.mark(run)) === 'failure';
   const driller = new Driller(
-    { host, options, series, result, canDropPackets, has: storeFeatures, addRun, isNewFailure },
+    { context, program, options, series, result, canDropPackets, has: storeFeatures, addRun, isNewFailure },
     tasks,
   );
 
@@ -114,7 +129,7 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
     if (leftUp !== null) result.warnings.push(`${describeLeftUp(leftUp)}, in the state after the failure.`);
 
     const serveInOneLine = serve.trim().replaceAll(/\s*\\?\n\s*/g, ' ');
-    const limits = listLimits(host, options, scenarios);
+    const limits = listLimits(program, options, scenarios);
     const report: DrillReport = {
       title: `${serveInOneLine} on ${series.clusters[0]!.title}`,
       tookMs: Math.round(performance.now() - beganMs),
@@ -129,15 +144,26 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
     };
     // Clusters cannot share a `--port`, and `--upstream` has only one database.
     const mayAddJobs = options.jobs === 1 && options.port === null && upstream === undefined;
-    return await publishDrill(host, series, report, { serve, leftUp, mayAddJobs });
+    return await publishDrill(program, series, report, { serve, leftUp, mayAddJobs });
   } finally {
     await series.end();
   }
 }
 
+async function startJobStores(
+  context: Context,
+  program: DrilledProgram,
+  options: DrillOptions,
+  request: StoresRequest,
+): Promise<DrillStores> {
+  if (program.upstream === undefined) return await startClusters(context, program, options, request);
+  const { openUpstream } = await import('./upstream-stores.ts');
+  return await openUpstream(context, program, program.upstream, options);
+}
+
 /** On a cluster, a user who has chosen the scenarios needs no reminder of the others. */
 function listLimits(
-  { upstream, stores }: DrillHost,
+  { upstream, stores }: DrilledProgram,
   { only, count }: DrillOptions,
   scenarios: readonly ScenarioName[],
 ): readonly string[] {
@@ -149,22 +175,27 @@ function listLimits(
 }
 
 /** Adds `again`, the command line that repeats only this run. With `--upstream`, the scenario also has another title. */
-function addAgainLine(host: DrillHost, run: ScenarioRun, hide: (text: string) => string): ReportedRun {
+function addAgainLine(
+  context: Context,
+  program: DrilledProgram,
+  run: ScenarioRun,
+  hide: (text: string) => string,
+): ReportedRun {
   const chosen = {
     only: [nameTask(run)],
-    ...keepChecks(host, run.scenario),
+    ...keepChecks(context, run.scenario),
     // Any other scenario would refuse --count.
     ...(run.scenario !== 'lose-reply' && { count: [] }),
   };
   return {
     ...run,
-    ...(host.upstream && { title: drillScenarios[run.scenario].upstreamTitle }),
-    again: formatAgain(host, 'drill', chosen, hide),
+    ...(program.upstream && { title: drillScenarios[run.scenario].upstreamTitle }),
+    again: formatAgain(context, program.command, 'drill', chosen, hide),
   };
 }
 
 /** The `--check` options that the user has typed, without those that would add another scenario to `again`. */
-function keepChecks({ typed }: DrillHost, scenario: ScenarioName): { readonly check?: readonly string[] } {
+function keepChecks({ typed }: Context, scenario: ScenarioName): { readonly check?: readonly string[] } {
   if (typed === undefined) return {};
   const addsOtherScenario = (check: string): boolean =>
     scenarioNames.some((name) => name !== scenario && drillScenarios[name].check === check);
@@ -215,14 +246,14 @@ async function checkSystem(names: readonly ScenarioName[], { warnings }: DrillRe
 
 /** Writes the files of `--junit` and `--report`, and returns the command's JSON, text and exit code. */
 async function publishDrill(
-  host: DrillHost,
+  program: DrilledProgram,
   series: Series<DrillStores>,
   report: DrillReport,
   { serve, leftUp, mayAddJobs }: DrillEnd,
-): Promise<ProgramResult> {
-  const { upstream } = host;
+): Promise<DocumentResult> {
+  const { upstream } = program;
   const main = leftUp ?? series.clusters[0]!;
-  const forFiles = hideInJson(report, (text) => host.hideSecrets(series.hidePasswords(text)));
+  const forFiles = hideInJson(report, (text) => program.hideSecrets(series.hidePasswords(text)));
   const pages = await series.writeFiles(
     main,
     () => formatDrillJunit(forFiles),
@@ -232,9 +263,9 @@ async function publishDrill(
   const json = {
     schema: 'replab.drill/1',
     ...(upstream === undefined ? { cluster: main.name } : { cluster: null, upstream: upstream.label }),
-    ...listSecondStore(host, main),
+    ...listSecondStore(program.stores, main),
     serve,
-    command: host.command.map((word) => upstream?.hidePassword(word) ?? word),
+    command: program.command.map((word) => upstream?.hidePassword(word) ?? word),
     failures: countFailures(report),
     ...report,
     leftUp: leftUp !== null,

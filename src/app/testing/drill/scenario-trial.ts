@@ -1,7 +1,7 @@
 import { awaitAll } from '../../../lib/await-all.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { describeEnd, type CapturedRun } from '../program/captured-run.ts';
-import type { DrillCheck } from '../host.ts';
+import type { DrillCheck } from '../../commands/clusters/check-option.ts';
 import { findLastError, listLastLines } from '../program/output.ts';
 import type { DatabaseUse } from './drilled-database.ts';
 import { applyFindings, type FindingFacts } from './findings.ts';

@@ -1,6 +1,6 @@
 /** The failovers of a drill. The options of the command import this file, so it imports only types. */
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { DrillCheck } from '../host.ts';
+import type { DrillCheck } from '../../commands/clusters/check-option.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import type { AddressPlan, DrilledDatabase } from './drilled-database.ts';
 

@@ -1,5 +1,6 @@
 /** `drill --upstream` starts no cluster. It gives the program the address of a proxy before a server of the user. */
 import { tmpdir } from 'node:os';
+import { type CheckValues, isNamed } from '../../commands/clusters/check-option.ts';
 import { createProgramHider } from '../program/secrets.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
@@ -7,52 +8,56 @@ import { reservePorts } from '../../../cluster/servers/process/reserve-ports.ts'
 import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { engines } from '../../../engines/engines.ts';
 import { capitalize } from '../../../lib/text.ts';
+import {
+  type TestedProgram,
+  checkCommand,
+  nameNewCluster,
+  type ProgramOptions,
+} from '../program/tested-program.ts';
 import { DrilledUpstream, isAccepting, type UpstreamServer } from './drilled-upstream.ts';
-import { upstreamStore, type DrillHost, type DrillStores, type JobStores } from './job-stores.ts';
+import { upstreamStore, type DrillStores, type JobStores, type DrilledProgram } from './job-stores.ts';
 import { drillScenarios, listChecked } from './scenarios.ts';
 import { readUpstream, type UpstreamAddress } from './upstream-address.ts';
-import type { CheckName } from '../host.ts';
 import { isSchemeOf } from '../../commands/shared/project/connection-strings.ts';
-import { isChecked, isNamed } from '../../commands/clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../../commands/clusters/env-option.ts';
-import { guardDatabase, type DatabaseGuard } from '../../commands/clusters/guard-database.ts';
+import { guardDatabase } from '../../commands/clusters/guard-database.ts';
 import type { Context } from '../../cli/command.ts';
-import { checkCommand, nameNewCluster, writePage, type CommandValues } from '../stores/program-cluster.ts';
+import { writePage } from '../stores/write-page.ts';
 
-export async function hostUpstream(
+/** As `readProgram`. `check` replaces the values of `--check`, because some checks need a cluster. */
+export async function readUpstreamProgram(
   context: Context,
   typed: readonly string[],
-  options: CommandValues & { readonly upstream: string },
-): Promise<DrillHost> {
-  const address = readUpstream(options.upstream, process.env);
-  const named = [
-    ...(address.variable === null ? [] : [{ ...parseNamedUrl('URL'), name: address.variable }]),
-    ...options.env,
-  ];
+  options: ProgramOptions & { readonly upstream: string },
+): Promise<{ readonly program: DrilledProgram } & CheckValues> {
+  const upstream = readUpstream(options.upstream, process.env);
+  const named = listNamedUrls(upstream, options);
   requireOneServer(options, named);
-  const ignored = dropClusterChecks(context, options);
-  const program = await checkCommand(context, 'drill', typed, options);
-  // No cluster has this name, so the checks that look for one find none.
-  const cluster = nameNewCluster('drill');
-  const engine = findEngineOfScheme(address);
-  const guarded = { ...options, engine: engine?.name ?? null, env: named, port: address.port };
-  const guard = guardDatabase(context, cluster, guarded, program.argv);
+  const check = dropClusterChecks(context, options);
+  const { command, argv } = await checkCommand(context, 'drill', typed, options);
 
+  // No cluster has this name, so the checks that look for one find none.
+  const clusterName = nameNewCluster('drill');
+  const engine = findEngineOfScheme(upstream)?.name ?? null;
+  const guard = guardDatabase(
+    context,
+    clusterName,
+    { ...options, engine, env: named, port: upstream.port },
+    argv,
+  );
+  const hideSecrets = createProgramHider(context, command, options);
   return {
-    ...context,
-    ...program,
-    cluster,
-    stores: [upstreamStore],
-    upstream: address,
-    hideSecrets: createProgramHider(context, program.command, options),
-    isChecked: (name) => isChecked(options, name) && !ignored.includes(name),
-    isNamed: (name) => isNamed(options, name) && !ignored.includes(name),
-    explainClosedPorts: guard.explainClosedPorts,
-    start: (name) => openUpstream(context, name, address, named, guard),
+    program: { command, argv, stores: [upstreamStore], clusterName, hideSecrets, guard, upstream },
+    check,
   };
 }
 
-function requireOneServer({ only = [] }: CommandValues, named: readonly NamedUrl[]): void {
+/** The values of `--env`, after the variable that `--upstream` names, if it names one. */
+function listNamedUrls({ variable }: UpstreamAddress, { env }: ProgramOptions): readonly NamedUrl[] {
+  return variable === null ? env : [{ ...parseNamedUrl('URL'), name: variable }, ...env];
+}
+
+function requireOneServer({ only = [] }: ProgramOptions, named: readonly NamedUrl[]): void {
   const stray = only.find(({ store }) => store !== null);
   if (stray !== undefined)
     throw usageError('drill', `--only names the store ${stray.store}, but --upstream has only one server.`);
@@ -68,8 +73,8 @@ function requireOneServer({ only = [] }: CommandValues, named: readonly NamedUrl
     );
 }
 
-/** Refuses a typed check that needs a cluster. Returns those of replab.yaml, which also serves drills on a cluster. */
-function dropClusterChecks(context: Context, options: CommandValues): readonly CheckName[] {
+/** Refuses a typed check that needs a cluster. Turns off those of replab.yaml, which also serves drills on a cluster. */
+function dropClusterChecks(context: Context, options: ProgramOptions): CheckValues['check'] {
   const checks = listChecked((name) => isNamed(options, name)).map((name) => drillScenarios[name].check!);
   for (const check of checks) {
     const reason = `the check ${check} needs a cluster, and --upstream breaks only connections`;
@@ -77,19 +82,18 @@ function dropClusterChecks(context: Context, options: CommandValues): readonly C
       throw usageError('drill', `${capitalize(reason)}.`);
     context.warn(`This drill ignores a part of ${context.optionsFile}: ${reason}.`);
   }
-  return checks;
+  return [...options.check, ...checks.map((check) => `no-${check}` as const)];
 }
 
 function findEngineOfScheme({ scheme }: UpstreamAddress): EngineDescriptor | undefined {
   return engines.find((engine) => engine.database !== null && isSchemeOf(scheme ?? '', engine));
 }
 
-async function openUpstream(
+export async function openUpstream(
   context: Context,
-  name: string,
+  { clusterName, guard }: TestedProgram,
   address: UpstreamAddress,
-  named: readonly NamedUrl[],
-  guard: DatabaseGuard,
+  options: ProgramOptions,
 ): Promise<DrillStores> {
   const server = await findServer(address);
   context.warn(
@@ -109,7 +113,7 @@ async function openUpstream(
       return { database: upstream, cluster: null, otherStore: undefined };
     },
     buildEnv: async () => ({
-      ...buildUpstreamEnv(address, upstream!.port, named),
+      ...buildUpstreamEnv(address, upstream!.port, listNamedUrls(address, options)),
       ...(await guard.closePorts([], [upstream!.port, port!, sparePort!])),
       PORT: String(port),
       REPLAB_SPARE_PORT: String(sparePort),
@@ -119,7 +123,7 @@ async function openUpstream(
   };
 
   return {
-    name,
+    name: clusterName,
     names: [],
     title: `a proxy to ${address.label}`,
     init: null,

@@ -1,5 +1,5 @@
 import { createSecretHider } from '../../../lib/command-secrets.ts';
-import type { ProgramHost } from '../host.ts';
+import type { Context } from '../../cli/command.ts';
 
 /** The options that may have a secret from replab.yaml, which the typed words lack. */
 interface SecretOptions {
@@ -10,7 +10,7 @@ interface SecretOptions {
 
 /** Returns a function that hides the secrets of the user's command and options in a text for a file. */
 export function createProgramHider(
-  { typed }: Pick<ProgramHost, 'typed'>,
+  { typed }: Context,
   command: readonly string[],
   { setup, serve, env = [] }: SecretOptions,
 ): (text: string) => string {

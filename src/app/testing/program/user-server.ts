@@ -5,14 +5,25 @@ import { formatEngineFlags } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { defaultEngine } from '../../../model/spec.ts';
+import type { Context } from '../../cli/command.ts';
+import type { DatabaseGuard } from '../../commands/clusters/guard-database.ts';
 import { runCaptured, type ProgramSetting, type RunServer } from './captured-run.ts';
-import type { ProgramHost, ServeOptions } from '../host.ts';
 import { OutputFile } from './output-file.ts';
 import { excerptOutput, findLastError } from './output.ts';
 import { Restarter } from './restarter.ts';
 import { findUnreached, type WatchedStore } from '../stores/unreached-store.ts';
 import { startUserProgram, type UserProgram } from '../../commands/shared/program/user-program.ts';
 import { findListener } from '../../../cluster/os/loopback.ts';
+
+export interface ServeOptions {
+  readonly engine: string | null;
+  readonly serve: string | null;
+  readonly ready: string | null;
+  readonly timeout: number | null;
+  readonly jobs?: number;
+  readonly upstream?: string | null;
+  readonly restart?: boolean;
+}
 
 const notExecutableExit = 126;
 const notFoundExit = 127;
@@ -99,25 +110,18 @@ export class UserServer implements RunServer {
   }
 
   /** As `start`, but shows the output of a server that does not become ready, and throws `serve-failed`. `stores` has the main store first. */
-  async require(
-    host: Pick<ProgramHost, 'announce' | 'explainClosedPorts'>,
-    stores: readonly WatchedStore[],
-  ): Promise<void> {
+  async require(context: Context, guard: DatabaseGuard, stores: readonly WatchedStore[]): Promise<void> {
     this.#stores = stores;
     const from = this.output.size;
     const reason = await this.start();
-    if (reason !== null) await this.refuse(host, reason, from);
+    if (reason !== null) await this.refuse(context, guard, reason, from);
   }
 
   /** Shows the output since `from`, and throws `serve-failed`. */
-  async refuse(
-    host: Pick<ProgramHost, 'announce' | 'explainClosedPorts'>,
-    reason: string,
-    from = 0,
-  ): Promise<never> {
-    host.explainClosedPorts();
+  async refuse(context: Context, guard: DatabaseGuard, reason: string, from = 0): Promise<never> {
+    guard.explainClosedPorts();
     const output = this.output.read(from);
-    if (output.trim() !== '') host.announce(excerptOutput({ output }, 20).join('\n'));
+    if (output.trim() !== '') context.announce(excerptOutput({ output }, 20).join('\n'));
 
     const detail = findLastError(output);
     const unreached = this.hasRun ? await findUnreached(this.#stores) : null;

@@ -1,11 +1,12 @@
 import type { ReadGroup, ReadReport } from '../../../model/read-report.ts';
+import type { Context } from '../../cli/command.ts';
 import {
   openAccepted,
   type AcceptedResult,
   type AcceptedResults,
   type AcceptOptions,
 } from '../accepted/accepted.ts';
-import type { ProgramHost } from '../host.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
 
 const results = {
   stale: 'stale',
@@ -28,11 +29,14 @@ export interface ReviewedReads extends ReadReport {
 }
 
 export function openAcceptedReads(
-  host: ProgramHost,
-  command: readonly string[],
+  context: Context,
+  program: TestedProgram,
   options: AcceptOptions,
 ): Promise<AcceptedResults> {
-  return openAccepted(host, 'stale-reads', command, options, { results: Object.values(results), traps: [] });
+  return openAccepted(context, program, 'stale-reads', options, {
+    results: Object.values(results),
+    traps: [],
+  });
 }
 
 /** Throws only if it `saves`. `hasPassed`: the program has run to its end. */

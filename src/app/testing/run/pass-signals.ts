@@ -7,7 +7,7 @@
  * which dies of any signal that the group gets. If the witness is still alive, only replab got the signal, and forwards it.
  */
 import { spawn } from 'node:child_process';
-import type { ProgramHost } from '../host.ts';
+import type { Context } from '../../cli/command.ts';
 
 interface Witness {
   /** The signal that has killed the witness. Null if it still echoes a line, which proves that it is alive. */
@@ -16,10 +16,7 @@ interface Witness {
 }
 
 /** Returns the function that ends the forwarding. */
-export function passSignals(
-  host: Pick<ProgramHost, 'takeSignals'>,
-  pass: (signal: NodeJS.Signals) => void,
-): () => void {
+export function passSignals(context: Context, pass: (signal: NodeJS.Signals) => void): () => void {
   let witness = startWitness();
   let hasEnded = false;
   // Node.js can report two close signals in either order, so a dead witness accounts only for the signal that it died of.
@@ -40,7 +37,7 @@ export function passSignals(
 
   // Signals are handled one at a time, in the order of their arrival.
   let queue = Promise.resolve();
-  const releaseSignals = host.takeSignals((signal) => {
+  const releaseSignals = context.takeSignals((signal) => {
     queue = queue.then(() => passUnlessSentToGroup(signal));
   });
   return () => {

@@ -2,7 +2,7 @@
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { capitalize, count } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
-import type { CheckName, ProgramHost } from '../host.ts';
+import { type CheckName, type CheckValues, isChecked } from '../../commands/clusters/check-option.ts';
 import { titleStore } from '../stores/store-names.ts';
 import type { ProgramSummary } from './summary.ts';
 import { describeMiss } from './traps-text.ts';
@@ -25,12 +25,16 @@ interface PassedRun {
 }
 
 /** The most severe comes first. */
-export function findFailedChecks(host: ProgramHost, run: PassedRun): readonly FailedCheck[] {
+export function findFailedChecks(
+  stores: readonly string[],
+  options: CheckValues,
+  run: PassedRun,
+): readonly FailedCheck[] {
   const failed: FailedCheck[] = [];
   const add = (check: CheckName, exit: ExitCode, finding: string, fix: string): void => {
     const text = `${exit === exitCodes.violated ? 'failed' : 'not decided'}: ${finding}`;
     const sentence = `${capitalize(text)}. ${fix}, or pass \`--check no-${check}\`.`;
-    if (host.isChecked(check)) failed.push({ check, exit, text, sentence });
+    if (isChecked(options, check)) failed.push({ check, exit, text, sentence });
   };
 
   if (run.crash !== null)
@@ -54,7 +58,7 @@ export function findFailedChecks(host: ProgramHost, run: PassedRun): readonly Fa
       "Map the program's variables with `env`",
     );
 
-  const [unfired, ...moreUnfired] = listUnfiredTraps(host, run);
+  const [unfired, ...moreUnfired] = listUnfiredTraps(stores, run);
   if (unfired !== undefined)
     add(
       'unfired-traps',
@@ -66,7 +70,7 @@ export function findFailedChecks(host: ProgramHost, run: PassedRun): readonly Fa
 }
 
 /** A trap that `heal` or `reset` has removed counts too, because a suite resets between its tests. */
-function listUnfiredTraps({ stores }: ProgramHost, { summaries }: PassedRun): readonly string[] {
+function listUnfiredTraps(stores: readonly string[], { summaries }: PassedRun): readonly string[] {
   return summaries.flatMap((summary, storeIndex) => {
     if (summary === null) return [];
     const where = storeIndex === 0 ? '' : ` on ${titleStore(stores[storeIndex]!)}`;

@@ -13,6 +13,8 @@ import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { fold } from '../../../lib/fold.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
+import { isNamed } from '../../commands/clusters/check-option.ts';
 import type { PageRun } from '../../report/page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import {
@@ -21,6 +23,8 @@ import {
   startUserProgram,
 } from '../../commands/shared/program/user-program.ts';
 import { excerptOutput } from '../program/output.ts';
+import type { ProgramOptions, TestedProgram } from '../program/tested-program.ts';
+import { ProgramCluster } from '../stores/program-cluster.ts';
 import {
   adviseOnLeftUp,
   describeLeftUp,
@@ -38,7 +42,6 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import type { AcceptedResults } from '../accepted/accepted.ts';
 import { acceptReads, openAcceptedReads, type ReviewedReads } from './accept-reads.ts';
-import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
 import { describeAcceptedFile, describeReads } from './read-report-text.ts';
 import { judgeReadReport, type ReadVerdict } from './read-verdict.ts';
 import { findFailedChecks, type FailedCheck } from './run-checks.ts';
@@ -52,7 +55,14 @@ import {
   type ReadCheckState,
 } from './start-check.ts';
 
-type RunValues = HostedOptions & CheckOptions & { readonly 'leave-up': boolean };
+export type RunOptions = ProgramOptions & CheckOptions & { readonly 'leave-up': boolean };
+
+export interface StartedRun {
+  readonly context: Context;
+  readonly program: TestedProgram;
+  readonly options: RunOptions;
+  readonly started: ProgramCluster;
+}
 
 interface Ended {
   readonly exit: number;
@@ -108,41 +118,41 @@ const exitsWithoutDenial = [0, 126, 127];
 
 /** `predicted` is the cluster that the options describe; null if only the start can tell. */
 export async function runOnNewCluster(
-  host: ProgramHost,
-  options: RunValues,
+  context: Context,
+  program: TestedProgram,
+  options: RunOptions,
   predicted: CheckedCluster | null,
-): Promise<ProgramResult> {
-  const openKnown = (): Promise<AcceptedResults> => openAcceptedReads(host, host.command, options);
+): Promise<DocumentResult> {
+  const openKnown = (): Promise<AcceptedResults> => openAcceptedReads(context, program, options);
   // A start takes seconds, so mistakes in the options and in the accepted results are refused before it.
-  const opened = predicted && decideReadCheck(host, predicted, options) === 'on' ? await openKnown() : null;
-  const started = await host.start(host.cluster);
+  const opened = predicted && decideReadCheck(predicted, options) === 'on' ? await openKnown() : null;
+  const started = await ProgramCluster.start(context, 'run', program, options, { name: program.clusterName });
+  const run = { context, program, options, started };
   try {
-    const readCheck = await started.use((main) => startCheck(host, main, options));
+    const readCheck = await started.use((main) => startCheck(context, main, options));
     const known = readCheck === 'on' ? (opened ?? (await openKnown())) : null;
-    const watched = await runUntilEnd(host, started, options);
+    const watched = await runUntilEnd(run);
     const { ended } = watched;
-    host.logLine(host.cluster);
+    context.logLine(program.clusterName);
     const mayBeDenied = !exitsWithoutDenial.includes(ended.exit) && !isSignalExit(ended.exit);
-    if (mayBeDenied || ended.server?.crash) host.explainClosedPorts();
+    if (mayBeDenied || ended.server?.crash) program.guard.explainClosedPorts();
 
-    const review = await reviewRun(host, started, { ...watched, readCheck, known }, options);
-    return await concludeRun(host, started, ended, review, options);
+    const review = await reviewRun(run, { ...watched, readCheck, known });
+    return await concludeRun(run, ended, review);
   } finally {
     await started.end();
   }
 }
 
 async function concludeRun(
-  host: ProgramHost,
-  started: ProgramCluster,
+  { program, options, started }: StartedRun,
   ended: Ended,
   review: Review,
-  options: RunValues,
-): Promise<ProgramResult> {
+): Promise<DocumentResult> {
   const { unwritten, pages: _, failedChecks, readVerdict, ...fields } = review;
   const isUnconnected =
     review.summary !== null && failedChecks.some(({ check }) => check === 'unused-cluster');
-  if (isUnconnected) host.explainClosedPorts();
+  if (isUnconnected) program.guard.explainClosedPorts();
 
   const checked = findFailure(review)?.exit ?? exitCodes.ok;
   const exit = unwritten === null || checked === exitCodes.violated ? checked : exitCodeOf(unwritten);
@@ -158,8 +168,8 @@ async function concludeRun(
     readVerdict?.tone === 'caution';
   const json = {
     schema: 'replab.run/1',
-    cluster: host.cluster,
-    command: host.command,
+    cluster: program.clusterName,
+    command: program.command,
     ...ended,
     commandExit: ended.exit,
     ...fields,
@@ -176,7 +186,7 @@ async function concludeRun(
     ...(ended.exit !== 0 || exit === exitCodes.ok ? { programExit: ended.exit } : { exit }),
     closing(style, isQuiet) {
       const { text, tone } = judgeEnd(ended);
-      const heading = `replab: ${host.command[0]} ${style[tone](text)} after ${formatDuration(ended.tookMs)}, on ${started.title}`;
+      const heading = `replab: ${program.command[0]} ${style[tone](text)} after ${formatDuration(ended.tookMs)}, on ${started.title}`;
       if (isQuiet && !isNotable) return ended.exit === 0 ? '' : heading;
       return [heading, ...describeEnd(started, { ...ended, ...review, leftUp }, style)].join('\n');
     },
@@ -200,11 +210,8 @@ function hasSpoiledTrap({ summary, second }: Summaries): boolean {
   return summary?.isUndecided === true || second?.summary?.isUndecided === true;
 }
 
-async function runUntilEnd(
-  host: ProgramHost,
-  started: ProgramCluster,
-  options: RunValues,
-): Promise<WatchedRun> {
+async function runUntilEnd(run: StartedRun): Promise<WatchedRun> {
+  const { context, program, options, started } = run;
   const [variables, before, dir] = await started.useAll(async (clusters) => {
     const main = clusters[0]!;
     return [
@@ -212,18 +219,18 @@ async function runUntilEnd(
       await Promise.all(clusters.map((cluster) => cluster.recentSnapshot())),
       main.dir,
     ] as const;
-  }, host.signal);
+  }, context.signal);
   const endWatch = watchProgramCalls(dir);
   const watch = (ended: Ended): WatchedRun => ({ ended, before, hasCalledReplab: endWatch() });
-  if (options.serve === null) return watch(await runInTerminal(host, variables, options));
-  const server = new UserServer(options, { variables, dir, signal: host.signal });
+  if (options.serve === null) return watch(await runInTerminal(run, variables));
+  const server = new UserServer(options, { variables, dir, signal: context.signal });
   try {
-    host.progress(server.describeWait());
+    context.progress(server.describeWait());
     await started.useAll(
-      async (clusters) => server.require(host, await awaitAll(clusters.map(watchCluster))),
-      host.signal,
+      async (clusters) => server.require(context, program.guard, await awaitAll(clusters.map(watchCluster))),
+      context.signal,
     );
-    const ended = await runInTerminal(host, variables, options);
+    const ended = await runInTerminal(run, variables);
     return watch({ ...ended, server: { crash: await server.findCrash(), output: server.output.read() } });
   } finally {
     await server.close();
@@ -231,45 +238,43 @@ async function runUntilEnd(
 }
 
 async function runInTerminal(
-  host: ProgramHost,
+  { context, program, options: { timeout } }: StartedRun,
   variables: Variables,
-  { timeout }: RunValues,
 ): Promise<Ended> {
-  host.progress('');
-  host.signal.throwIfAborted();
+  context.progress('');
+  context.signal.throwIfAborted();
   const beganMs = performance.now();
   const late = timeout === null ? new AbortController().signal : AbortSignal.timeout(waitable(timeout));
-  const program = startUserProgram(host.argv, variables, 'inherit');
-  const keepSignals = passSignals(host, program.signal);
+  const running = startUserProgram(program.argv, variables, 'inherit');
+  const keepSignals = passSignals(context, running.signal);
   try {
-    const exit = await awaitUserProgram(program, AbortSignal.any([host.signal, late]));
-    host.signal.throwIfAborted();
+    const exit = await awaitUserProgram(running, AbortSignal.any([context.signal, late]));
+    context.signal.throwIfAborted();
     const tookMs = Math.round(performance.now() - beganMs);
     return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted };
   } finally {
-    await program.end();
+    await running.end();
     keepSignals();
   }
 }
 
 /** A part that fails must not hide the exit code of the program, which may even have taken its cluster down. */
 async function reviewRun(
-  host: ProgramHost,
-  started: ProgramCluster,
+  run: StartedRun,
   { before, readCheck, known, ended, hasCalledReplab }: ReviewedRun,
-  { report: files, accept }: RunValues,
 ): Promise<Review> {
+  const { context, program, options, started } = run;
   const { exit, timedOut } = ended;
   const problems: string[] = [];
   const addProblem = (what: string, thrown: unknown): ReplabError => {
-    host.signal.throwIfAborted();
+    context.signal.throwIfAborted();
     const error = toReplabError(thrown);
     problems.push(
       `${what} ${hasErrorCode(error, 'no-such-cluster') ? 'Another command took the cluster down.' : summarizeError(error)}`,
     );
     return error;
   };
-  const summaries = await summarizeStores(host, started, before, addProblem);
+  const summaries = await summarizeStores(run, before, addProblem);
   let unwritten: ReplabError | null = null;
   const stopCheck = async (accepted: AcceptedResults): Promise<ReviewedReads | null> => {
     const reads = await started
@@ -281,7 +286,7 @@ async function reviewRun(
         reads,
         accepted,
         exit === 0,
-        accept && !timedOut && !isSignalExit(exit) && !hasReaderFailed(reads.unread),
+        options.accept && !timedOut && !isSignalExit(exit) && !hasReaderFailed(reads.unread),
       );
     } catch (error) {
       unwritten = addProblem(`replab did not write ${accepted.path}.`, error);
@@ -296,19 +301,20 @@ async function reviewRun(
   const found: Findings = {
     ...summaries,
     ...(staleReads !== undefined && { staleReads }),
-    readVerdict: staleReads === undefined ? null : judgeReadReport(staleReads, host.isNamed('stale-reads')),
+    readVerdict:
+      staleReads === undefined ? null : judgeReadReport(staleReads, isNamed(options, 'stale-reads')),
     notTried: unchecked === null ? [] : [unchecked],
-    failedChecks: exit === 0 ? findFailedChecks(host, passed) : [],
+    failedChecks: exit === 0 ? findFailedChecks(program.stores, options, passed) : [],
   };
   if (hasSpoiledTrap(found)) problems.push(`The run is not decided, because ${readerFailure}.`);
   problems.push(...found.failedChecks.map(({ sentence }) => sentence));
 
   const pages: string[] = [];
-  for (const file of files) {
+  for (const file of options.report) {
     try {
       const lines = [...describeFindings(found, plain, true), ...problems];
       await started.writePage(file, {
-        title: `${basename(host.command[0]!)} on ${started.title}`,
+        title: `${basename(program.command[0]!)} on ${started.title}`,
         verdict: judgeForPage(ended, found),
         ...(lines.length > 0 && { summary: lines.join('\n') }),
       });
@@ -321,20 +327,19 @@ async function reviewRun(
 }
 
 async function summarizeStores(
-  host: ProgramHost,
-  started: ProgramCluster,
+  { program, started }: StartedRun,
   before: readonly Snapshot[],
   addProblem: (what: string, thrown: unknown) => void,
 ): Promise<Summaries> {
   const summarize = (storeIndex: number, where: string): Promise<ProgramSummary | null> =>
     started
-      .use((cluster) => summarizeRun(cluster, before[storeIndex]!, started.findDrops), storeIndex)
+      .use((cluster) => summarizeRun(cluster, before[storeIndex]!), storeIndex)
       .catch((error: unknown) => {
         addProblem(`replab cannot say what the program went through${where}.`, error);
         return null;
       });
   const summary = await summarize(0, '');
-  const { second } = listSecondStore(host, started);
+  const { second } = listSecondStore(program.stores, started);
   if (second === undefined) return { summary };
   return { summary, second: { ...second, summary: await summarize(1, ` on ${titleStore(second.store)}`) } };
 }

@@ -8,10 +8,11 @@ import { inAnyMode } from '../../../cluster/servers/engine-lists.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
+import type { Context } from '../../cli/command.ts';
+import { type CheckValues, isChecked, isNamed } from '../../commands/clusters/check-option.ts';
 import type { AcceptOptions } from '../accepted/accepted.ts';
-import type { ProgramHost } from '../host.ts';
 
-export interface CheckOptions extends AcceptOptions {
+export interface CheckOptions extends AcceptOptions, CheckValues {
   readonly allow: readonly string[];
 }
 
@@ -29,25 +30,21 @@ const neededCluster = `--engine ${checkedEngines.map(({ name }) => name).join(' 
 const withoutCheck = `this run does not check for stale reads. That check needs ${neededCluster}, and also --lag or --check stale-reads`;
 
 /** Throws `usage` if the user has named a check that the cluster cannot do, or if `--accept` would have nothing to record. */
-export function decideReadCheck(
-  host: ProgramHost,
-  { kind, spec }: CheckedCluster,
-  { accept }: CheckOptions,
-): ReadCheckState {
+export function decideReadCheck({ kind, spec }: CheckedCluster, options: CheckOptions): ReadCheckState {
   const isPossible = kind.repeatsReads?.(spec.options) === true;
-  const isNamed = host.isNamed('stale-reads');
-  if (isNamed && !isPossible)
+  const isAskedFor = isNamed(options, 'stale-reads');
+  if (isAskedFor && !isPossible)
     throw usageError(
       'run',
       `--check stale-reads needs ${neededCluster}, because it asks a replica which commits it lacks.`,
     );
 
   const hasLag = (spec.lagMs ?? 0) > 0;
-  const isChecked = host.isChecked('stale-reads');
-  if (isChecked && isPossible && (isNamed || hasLag)) return 'on';
-  if (accept) throw usageError('run', `--accept has no results to record, because ${withoutCheck}.`);
-  if (isChecked && isPossible) return 'no-lag';
-  return isChecked && hasLag ? 'impossible' : 'off';
+  const isOn = isChecked(options, 'stale-reads');
+  if (isOn && isPossible && (isAskedFor || hasLag)) return 'on';
+  if (options.accept) throw usageError('run', `--accept has no results to record, because ${withoutCheck}.`);
+  if (isOn && isPossible) return 'no-lag';
+  return isOn && hasLag ? 'impossible' : 'off';
 }
 
 /** Why the summary lists the check as not tried; null if it has run, or if the user would not expect it. */
@@ -58,14 +55,14 @@ export function explainUncheckedReads(state: ReadCheckState): string | null {
 
 /** Starts the check if it is on. Kept data have their own engine and lag, so only the running cluster can tell. */
 export async function startCheck(
-  host: ProgramHost,
+  context: Context,
   cluster: ClusterConnection,
   options: CheckOptions,
 ): Promise<ReadCheckState> {
   const { allow } = options;
-  const state = decideReadCheck(host, cluster, options);
+  const state = decideReadCheck(cluster, options);
   if (state === 'on') await cluster.request('reads-start', { allow });
-  else if (allow.length > 0 && host.isChecked('stale-reads'))
-    host.announce(`warning: --allow has no effect, because ${withoutCheck}.`);
+  else if (allow.length > 0 && isChecked(options, 'stale-reads'))
+    context.announce(`warning: --allow has no effect, because ${withoutCheck}.`);
   return state;
 }

@@ -15,7 +15,6 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
 import { isReaderFailure, listTrapOutcomes, type TrapOutcome } from '../../../model/trap-outcomes.ts';
-import type { ProgramCluster } from '../host.ts';
 
 /** The faults that a program went through, and their effects. */
 export interface ProgramSummary {
@@ -50,11 +49,7 @@ export interface ProgramSummary {
 }
 
 /** `before` is a snapshot from just before the program began. */
-export async function summarizeRun(
-  cluster: ClusterConnection,
-  before: Snapshot,
-  findDrops: ProgramCluster['findDrops'],
-): Promise<ProgramSummary> {
+export async function summarizeRun(cluster: ClusterConnection, before: Snapshot): Promise<ProgramSummary> {
   const { dir, spec, kind } = cluster;
   const after = await cluster.recentSnapshot();
   const toMs = openRecordingClock(dir)();
@@ -110,4 +105,9 @@ function countConnections(before: Snapshot, after: Snapshot): AddressConnections
     if (!['atOldLeader', 'readersAtLeader'].includes(name))
       counts[name] -= before.addressConnections?.[name] ?? 0;
   return counts;
+}
+
+/** Few runs have a failover, so the others do not load this code. */
+async function findDrops(cluster: ClusterConnection, afterEvent: number): Promise<readonly FailoverDrop[]> {
+  return (await import('../../commands/status/lost/drops.ts')).findDrops(cluster, afterEvent);
 }

@@ -3,14 +3,15 @@ import { shortenToCells } from '../../../lib/cells.ts';
 import { createSecretHider } from '../../../lib/command-secrets.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
-import type { ProgramHost } from '../host.ts';
+import type { Context } from '../../cli/command.ts';
 
 /** A single trial needs none of these, and must not replace the files of the whole series. */
 const droppedOptions = new Set(['only', 'all', 'sample', 'junit', 'report', 'accept', 'jobs']);
 
 /** The command line that repeats one trial. It finds replab.yaml again, so it has only `chosen` and what the user typed. */
 export function formatAgain(
-  { typed, command, fileCommand }: Pick<ProgramHost, 'typed' | 'command' | 'fileCommand'>,
+  { typed, fileCommand }: Context,
+  command: readonly string[],
   name: 'sweep' | 'drill',
   {
     only,

@@ -14,16 +14,16 @@ import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { writeOutput } from '../../../cluster/user-files/replace.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
+import type { Context } from '../../cli/command.ts';
+import type { DatabaseGuard } from '../../commands/clusters/guard-database.ts';
 import type { PageRun } from '../../report/page/page-data.ts';
-import type { AcceptOptions } from '../accepted/accepted.ts';
 import type { ProgramSetting } from '../program/captured-run.ts';
-import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost, ProgramStores } from '../host.ts';
-import { nameSecondCluster } from '../stores/store-names.ts';
+import { nameSecondCluster } from '../../commands/clusters/second-store.ts';
+import type { ProgramOptions, TestedProgram } from '../program/tested-program.ts';
+import type { StoresRequest, PrepareData, ProgramCluster, ProgramStores } from '../stores/program-cluster.ts';
 
-export interface SeriesOptions extends HostedOptions, AcceptOptions {
+export interface SeriesOptions extends ProgramOptions {
   readonly jobs: number;
-  readonly port: number | null;
-  readonly setup: string | null;
   readonly junit: string | null;
 }
 
@@ -36,13 +36,25 @@ interface SeriesResult {
   readonly warnings: string[];
 }
 
+interface SeriesParts<Stores> {
+  readonly context: Context;
+  readonly program: TestedProgram;
+  readonly name: 'sweep' | 'drill';
+  readonly options: SeriesOptions;
+  readonly result: SeriesResult;
+  /** Starts the stores of one job. */
+  readonly startStores: (request: StoresRequest) => Promise<Stores>;
+}
+
 /** Owns the clusters of a series, and keeps a signal or a failed file from hiding its result. */
 export class Series<Stores extends ProgramStores = ProgramCluster> {
   /** One for each job. */
   readonly clusters: Stores[] = [];
   /** Ends all work of the series. */
   readonly signal: AbortSignal;
-  readonly #host: ProgramHost<Stores>;
+  readonly #context: Context;
+  readonly #guard: DatabaseGuard;
+  readonly #startStores: SeriesParts<Stores>['startStores'];
   readonly #name: string;
   readonly #options: SeriesOptions;
   readonly #result: SeriesResult;
@@ -53,25 +65,22 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
   #giveSignalsBack: (() => void) | undefined;
 
   /** Throws `usage`. */
-  constructor(
-    host: ProgramHost<Stores>,
-    name: 'sweep' | 'drill',
-    options: SeriesOptions,
-    result: SeriesResult,
-  ) {
-    this.#host = host;
+  constructor({ context, program, name, options, result, startStores }: SeriesParts<Stores>) {
+    this.#context = context;
+    this.#guard = program.guard;
+    this.#startStores = startStores;
     this.#name = name;
     this.#options = options;
     this.#result = result;
-    this.signal = AbortSignal.any([host.signal, this.#stop.signal]);
+    this.signal = AbortSignal.any([context.signal, this.#stop.signal]);
     if (options.jobs > 1 && options.port !== null)
       throw usageError(name, '--jobs starts several clusters, which cannot share one --port.');
     this.#clusterNames = Array.from({ length: options.jobs }, (_, at) =>
-      at === 0 ? host.cluster : `${host.cluster}-${at + 1}`,
+      at === 0 ? program.clusterName : `${program.clusterName}-${at + 1}`,
     );
     const seconds = options.with === null ? [] : this.#clusterNames.map(nameSecondCluster);
     const taken = [...this.#clusterNames, ...seconds].find(
-      (one) => readRecord(clusterDir(host.root, one)).type === 'record',
+      (one) => readRecord(clusterDir(context.root, one)).type === 'record',
     );
     if (taken !== undefined)
       throw usageError(
@@ -103,7 +112,7 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
     const name = this.#clusterNames[this.clusters.length];
     if (name === undefined || stop.aborted) return false;
     try {
-      this.clusters.push(await this.#host.start(name, undefined, stop));
+      this.clusters.push(await this.#startStores({ name, stop }));
       return true;
     } catch (error) {
       if (stop.aborted) return false;
@@ -114,19 +123,19 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
   async #startTogether(max: number, prepareJob?: PrepareJob): Promise<void> {
     const names = this.#clusterNames;
     const start = async (name: string, at: number): Promise<void> =>
-      void this.clusters.push(await this.#host.start(name, prepareJob?.bind(null, at)));
+      void this.clusters.push(await this.#startStores({ name, prepare: prepareJob?.bind(null, at) }));
     // A set-up may build the program, so it must run beside neither another nor a server.
     if (this.#options.setup === null) await awaitAll(names.slice(0, max).map(start));
     else for (const [at, name] of names.entries()) await start(name, at);
     // The set-up writes straight to the terminal, so its last line may lack a newline.
-    if (this.#options.setup !== null) this.#host.show(() => '');
+    if (this.#options.setup !== null) this.#context.show(() => '');
     this.clusters.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
   }
 
   /** A series can take minutes, so a signal or an error ends it with the runs that it has. */
   async run(work: () => Promise<unknown>): Promise<void> {
     // The signals stay until `end`, or a second one would add an error to the result.
-    this.#giveSignalsBack = this.#host.takeSignals((name) => {
+    this.#giveSignalsBack = this.#context.takeSignals((name) => {
       this.#interrupted ??= name === 'SIGINT' ? exitCodes.interrupted : exitCodes.terminated;
       this.#stop.abort();
     });
@@ -134,8 +143,8 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
       await work();
     } catch (error) {
       const { doubts, runs } = this.#result;
-      this.#host.signal.throwIfAborted();
-      if (hasErrorCode(error, 'before-each-failed')) this.#host.explainClosedPorts();
+      this.#context.signal.throwIfAborted();
+      if (hasErrorCode(error, 'before-each-failed')) this.#guard.explainClosedPorts();
       if (this.signal.aborted) doubts.add(`A signal interrupted the ${this.#name}.`);
       else if (hasErrorCode(error, 'supervisor-gone', 'stopping'))
         doubts.add(`The cluster went down during the ${this.#name}.`);
@@ -176,7 +185,7 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
       await write();
       return true;
     } catch (thrown) {
-      this.#host.signal.throwIfAborted();
+      this.#context.signal.throwIfAborted();
       const error = toReplabError(thrown);
       this.#result.warnings.push(`replab did not write all files. ${summarizeError(error)}`);
       this.#unwritten ??= exitCodeOf(error);

@@ -7,7 +7,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
-import { nameSecondCluster } from './store-names.ts';
+import { nameSecondCluster } from '../../commands/clusters/second-store.ts';
 import type { Context } from '../../cli/command.ts';
 import { withCluster } from '../../commands/shared/with-cluster.ts';
 import { endStarted, startCluster, type StartedCluster } from '../../commands/clusters/start-cluster.ts';

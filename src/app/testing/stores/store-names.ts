@@ -5,13 +5,17 @@
  *     replab drill -c shop --engine postgres --with redis      store 0 is `postgres`, in the cluster shop
  *                                                              store 1 is `redis`, in the cluster shop-redis
  *
- * `src/app/testing/stores/start-stores.ts` starts these clusters.
+ * `start-stores.ts` starts these clusters.
  */
-import type { Engine } from '../../../cluster/servers/kind.ts';
-import { findEngine } from '../../../engines/engines.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { formatEngineFlags, hasSql } from '../../../cluster/servers/engine-lists.ts';
+import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
+import { findEngine, engines } from '../../../engines/engines.ts';
 import { advise, type Advice } from '../../../lib/advice.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import type { ProgramHost, ProgramStores } from '../host.ts';
+import type { ProgramStores } from './program-cluster.ts';
+
+const mainEngines = engines.filter((engine) => engine.database !== null && hasSql(engine));
 
 export interface StoreRef {
   /** 0 for the main store. */
@@ -23,13 +27,23 @@ export interface StoreRef {
 /** The field `second` of the JSON results: the engine of the second store, and the name of its cluster. */
 export type SecondStore = Readonly<Record<'store' | 'cluster', string>>;
 
+/** The engines of a program's stores, the main one first. Throws `usage` for an unsupported pair. */
+export function listStores(
+  command: string,
+  options: Readonly<Record<'engine' | 'with', string | null>>,
+): readonly string[] {
+  const main = findEngineOf(options.engine);
+  if (options.with === null) return [main.name];
+  if (mainEngines.includes(main)) return [main.name, findEngineOf(options.with).name];
+  throw usageError(
+    command,
+    `--with needs an SQL database as the main store: ${formatEngineFlags(mainEngines)}. To start only one store, name it in --engine, and remove --with or pass \`--with none\`.`,
+  );
+}
+
 /** `stores` has the engine of each store. */
 export function referToStore(stores: readonly string[], storeIndex: number): StoreRef {
   return { storeIndex, ...(stores.length > 1 && { store: stores[storeIndex]! }) };
-}
-
-export function nameSecondCluster(main: string): string {
-  return `${main}-redis`;
 }
 
 /** The product's name for a message, such as `PostgreSQL` for `postgres`. */
@@ -37,11 +51,12 @@ export function titleStore(store: string): string {
   return findEngine(store)!.title;
 }
 
-/** The fix for a program that has not connected, as clauses. The engine is null with `--upstream`. */
-export function adviseOnConnecting(engine: Engine | null): string {
-  if (engine === null)
-    return 'map the variables that have the address of the database with `env`, as in `--env DB_URL` or `--env DB_PORT=port`; for a URL, --upstream needs a URL too; look for that address in its configuration too';
-  return `let the program read ${engine.variables.url}, or map its own variables with \`env\`; look for an address in its configuration, and for a loader or task runner that overrides the environment`;
+/** Splits a value of `--only`, such as `redis:3`, into the engine of a store and the rest. */
+export function splitStore(given: string): { readonly store: string | null; readonly rest: string } {
+  const [word = ''] = given.split(':');
+  return engineWords.includes(word)
+    ? { store: findEngineOf(word).name, rest: given.slice(word.length + 1) }
+    : { store: null, rest: given };
 }
 
 /** A value for `--only`: `crash` becomes `redis:crash` if the result names its store. */
@@ -51,7 +66,7 @@ export function prefixStore(store: string | undefined, selection: string): strin
 
 /** Empty without `--with`. */
 export function listSecondStore(
-  { stores: [, store] }: Pick<ProgramHost, 'stores'>,
+  [, store]: readonly string[],
   { names }: ProgramStores,
 ): { readonly second?: SecondStore } {
   return store === undefined ? {} : { second: { store, cluster: names[1]! } };

@@ -10,7 +10,7 @@ import { awaitAll } from '../../../lib/await-all.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { adviseOnConnecting } from './store-names.ts';
+import { adviseOnConnecting } from '../../commands/shared/program/connection-advice.ts';
 
 export interface WatchedStore {
   /** Null if replab does not run the database. */

@@ -1,5 +1,6 @@
+import type { Context } from '../../cli/command.ts';
 import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted/accepted.ts';
-import type { ProgramHost } from '../host.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
 import type { SweepOptions } from './options.ts';
 import { isSlow, sweptEffects, type Target } from './plan.ts';
 import { halfwayLabel, isFinding, labelRun, verdicts, type SweepResult, type TrappedRun } from './result.ts';
@@ -37,7 +38,8 @@ export class SweepAcceptor {
   review(
     { runs, plan, untriedTimeouts, skippedAtStartup }: SweepResult,
     { only, match, checksTimeouts }: SweepOptions,
-    { stores, typed }: ProgramHost,
+    stores: readonly string[],
+    { typed }: Context,
   ): Acceptance {
     const judged = runs.filter(({ verdict }) => verdict !== 'missed' && verdict !== 'unknown');
     const settled = new Set([...judged, ...untriedTimeouts].map(({ target }) => target));
@@ -109,14 +111,14 @@ export class SweepAcceptor {
 }
 
 export function openSweepAccepted(
-  host: ProgramHost,
-  command: readonly string[],
+  context: Context,
+  program: TestedProgram,
   options: SweepOptions,
 ): Promise<AcceptedResults> {
   const labels = Object.entries(verdicts).flatMap(([verdict, { label }]) =>
     withoutEntry.has(verdict) ? [] : label,
   );
-  return openAccepted(host, 'sweep', command, options, {
+  return openAccepted(context, program, 'sweep', options, {
     results: [...labels, halfwayLabel],
     traps: sweptEffects,
   });

@@ -3,6 +3,7 @@ import type { PlanOptions } from './plan.ts';
 
 /** `replab help sweep` explains them. */
 export interface SweepOptions extends SeriesOptions, PlanOptions {
+  readonly only: PlanOptions['only'];
   /** False with `--no-strict`. */
   readonly strict: boolean;
   /** The check `split-values` is on. */

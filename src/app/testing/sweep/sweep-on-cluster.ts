@@ -12,9 +12,12 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { awaitAll } from '../../../lib/await-all.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { hasReaderFailed } from '../../../model/commit.ts';
+import type { Context, DocumentResult } from '../../cli/command.ts';
+import { isNamed } from '../../commands/clusters/check-option.ts';
 import type { AcceptedResults } from '../accepted/accepted.ts';
-import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
 import { Series } from '../series/series.ts';
+import { ProgramCluster } from '../stores/program-cluster.ts';
 import { adviseOnLeftUp, describeLeftUp, listSecondStore, prefixStore } from '../stores/store-names.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
 import { formatAgain, nameProgram } from '../series/again-line.ts';
@@ -41,7 +44,8 @@ import { Sweeper } from './sweeper.ts';
 import { SweptProgram } from './swept-program.ts';
 
 interface StartedSweep {
-  readonly host: ProgramHost;
+  readonly context: Context;
+  readonly program: TestedProgram;
   readonly options: SweepOptions;
   readonly series: Series;
   /** By the index of their job. */
@@ -58,54 +62,65 @@ interface StartedSweep {
  * - A slow trap delays the request or the reply until the program times out.
  * - A split is a random value that two places share after a clean run, such as a token, but that differs after a retry.
  */
-export async function sweepOnNewCluster(host: ProgramHost, options: SweepOptions): Promise<ProgramResult> {
+export async function sweepOnNewCluster(
+  context: Context,
+  program: TestedProgram,
+  options: SweepOptions,
+): Promise<DocumentResult> {
   const result = createSweepResult();
-  const series = new Series(host, 'sweep', options, result);
-  const accepted = await openSweepAccepted(host, host.command, options);
+  const series = new Series({
+    context,
+    program,
+    name: 'sweep',
+    options,
+    result,
+    startStores: (request) => ProgramCluster.start(context, 'sweep', program, options, request),
+  });
+  const accepted = await openSweepAccepted(context, program, options);
   const programs = new Map<number, SweptProgram>();
   try {
     // Each job gets its own instance of the program, with the addresses of its cluster in `variables`.
     await series.start(async (jobIndex, clusters, variables) => {
       const setting = series.buildSetting(jobIndex, clusters[0]!.dir, variables);
-      const program = new SweptProgram(host, options, setting);
-      programs.set(jobIndex, program);
-      await program.startKeptServer(clusters);
+      const swept = new SweptProgram(context, program, options, setting);
+      programs.set(jobIndex, swept);
+      await swept.startKeptServer(clusters);
     });
-    return await sweepAndReport({ host, options, series, programs, result }, accepted);
+    return await sweepAndReport({ context, program, options, series, programs, result }, accepted);
   } finally {
-    await awaitAll(Array.from(programs.values(), (program) => program.close()));
+    await awaitAll(Array.from(programs.values(), (swept) => swept.close()));
     await series.end();
   }
 }
 
-async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): Promise<ProgramResult> {
-  const { host, options, series, result } = sweep;
+async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): Promise<DocumentResult> {
+  const { context, program, options, series, result } = sweep;
   const { seed, strict } = options;
   const acceptor = new SweepAcceptor(accepted, series.hidePasswords);
 
-  result.warnings.push(...warnOfIdleOptions(options, host.isNamed('split-values')));
+  result.warnings.push(...warnOfIdleOptions(options, isNamed(options, 'split-values')));
 
   // Make all runs. The sweeper adds them to `result`.
   const grade = (run: TrappedRun): TrappedRun => acceptor.mark(gradeSplit(run));
   const runSweeper = (jobs: readonly SweepJob[]): Promise<void> =>
-    new Sweeper({ jobs, stores: host.stores, options, progress: host.progress, grade }, result).sweep();
+    new Sweeper({ jobs, stores: program.stores, options, progress: context.progress, grade }, result).sweep();
   const beganMs = performance.now();
   await series.run(() => withJobs(sweep, runSweeper));
   const tookMs = Math.round(performance.now() - beganMs);
-  if (result.evidenceAt !== null && result.runs.length === 0) host.explainClosedPorts();
+  if (result.evidenceAt !== null && result.runs.length === 0) program.guard.explainClosedPorts();
 
   // The report is about the cluster of the first new finding or failed clean run, or else the first one.
   const main = series.clusters.find(({ name }) => name === result.evidenceAt) ?? series.clusters[0]!;
 
   // `--accept` saves the results only if each target has run, and no bug of the proxy has spoiled them.
-  let acceptance = acceptor.review(result, options, host);
+  let acceptance = acceptor.review(result, options, program.stores, context);
   const triedTargets = new Set([...result.runs, ...result.untriedTimeouts].map(({ target }) => target));
   const isComplete = triedTargets.size === result.plan?.targets.length && !result.isSpoiled;
   await series.accept(isComplete, () => (acceptance = acceptor.save(result, acceptance)));
 
   addRunDoubts(result, strict);
   const again: SweepReport['again'] = (target) => formatTrapAgain(sweep, target);
-  const title = `${nameProgram(host.command.map(series.hidePasswords))} on ${main.title}`;
+  const title = `${nameProgram(program.command.map(series.hidePasswords))} on ${main.title}`;
   // The report shares the list of warnings with `result`, so it also gets those about files that cannot be written.
   const report: SweepReport = {
     ...result,
@@ -135,12 +150,12 @@ async function publishSweep(
   sweep: StartedSweep,
   report: SweepReport,
   main: ProgramCluster,
-): Promise<ProgramResult> {
-  const { host, options, series, result } = sweep;
-  const hide = (text: string): string => host.hideSecrets(series.hidePasswords(text));
-  host.logLine(main.name);
+): Promise<DocumentResult> {
+  const { context, program, options, series, result } = sweep;
+  const hide = (text: string): string => program.hideSecrets(series.hidePasswords(text));
+  context.logLine(main.name);
   const forFiles = hideInReport(report, hide, (target) =>
-    host.hideSecrets(formatTrapAgain(sweep, target, series.hidePasswords)),
+    program.hideSecrets(formatTrapAgain(sweep, target, series.hidePasswords)),
   );
   const pages = await series.writeFiles(
     main,
@@ -156,8 +171,8 @@ async function publishSweep(
   const json = {
     schema: 'replab.sweep/1',
     cluster: main.name,
-    ...listSecondStore(host, main),
-    command: host.command,
+    ...listSecondStore(program.stores, main),
+    command: program.command,
     ...listSweepFields(report),
     leftUp,
     ...(main.init && { init: main.init }),
@@ -174,7 +189,7 @@ async function publishSweep(
 
 /** The command line that repeats the run of one target, such as `replab sweep --only 1:lose-reply …`. */
 function formatTrapAgain(
-  { host, result }: StartedSweep,
+  { context, program, result }: StartedSweep,
   { store, storeIndex, number, trap }: Target,
   hide?: (word: string) => string,
 ): string {
@@ -188,7 +203,7 @@ function formatTrapAgain(
     result.orderVaries && trap.match !== null
       ? { only: select(trap.nth), match: [trap.match] }
       : { only: select(number) };
-  return formatAgain(host, 'sweep', chosen, hide);
+  return formatAgain(context, program.command, 'sweep', chosen, hide);
 }
 
 /**

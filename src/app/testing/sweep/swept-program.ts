@@ -3,6 +3,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
+import type { Context } from '../../cli/command.ts';
 import {
   describeEnd,
   runCaptured,
@@ -10,8 +11,8 @@ import {
   type CaptureOptions,
   type ProgramSetting,
 } from '../program/captured-run.ts';
-import type { ProgramHost } from '../host.ts';
 import { findLastError } from '../program/output.ts';
+import type { TestedProgram } from '../program/tested-program.ts';
 import {
   findUnreached,
   watchCluster,
@@ -37,14 +38,16 @@ export class SweptProgram {
   readonly resetCrashes = new Set<string>();
   /** A reset has closed the connections of the kept server, and a run began before it had a new one. */
   hasRunUnconnected = false;
-  readonly #host: ProgramHost;
+  readonly #context: Context;
+  readonly #program: TestedProgram;
   readonly #options: SweepOptions;
   readonly #server: UserServer | null;
   readonly #keptServer: UserServer | null;
   #hasNamedObstacle = false;
 
-  constructor(host: ProgramHost, options: SweepOptions, setting: ProgramSetting) {
-    this.#host = host;
+  constructor(context: Context, program: TestedProgram, options: SweepOptions, setting: ProgramSetting) {
+    this.#context = context;
+    this.#program = program;
     this.#options = options;
     this.setting = setting;
     this.#server = options.serve === null ? null : new UserServer(options, setting);
@@ -59,7 +62,7 @@ export class SweptProgram {
   /** Call this before the baseline is saved, so that a reset keeps the rows that the server writes at its start. */
   async startKeptServer(clusters: readonly ClusterConnection[]): Promise<void> {
     if (this.#keptServer === null) return;
-    this.#host.progress(this.#keptServer.describeWait());
+    this.#context.progress(this.#keptServer.describeWait());
     await this.#start(this.#keptServer, clusters);
   }
 
@@ -110,7 +113,7 @@ export class SweptProgram {
     limitMs: number | null,
     signal: AbortSignal,
     hooks: Omit<CaptureOptions, 'server'>,
-    argv = this.#host.argv,
+    argv = this.#program.argv,
   ): Promise<CapturedRun> {
     const server = this.#server;
     const run = await runCaptured(argv, { ...this.setting, signal }, limitMs, { ...hooks, server });
@@ -134,7 +137,7 @@ export class SweptProgram {
   /** Waits until the startup is over, because a later commit of it would fall into a run. */
   async #start(kept: UserServer, clusters: readonly ClusterConnection[]): Promise<void> {
     await traceStores(clusters, noSnapshots, this.setting.signal, async ({ signal }) => {
-      await kept.require(this.#host, await awaitAll(clusters.map(watchCluster)));
+      await kept.require(this.#context, this.#program.guard, await awaitAll(clusters.map(watchCluster)));
       await this.startup.awaitEnd(clusters, signal);
     });
   }
@@ -143,7 +146,7 @@ export class SweptProgram {
     const { obstacle } = await cluster.request('reset', { usesRows: true });
     if (obstacle === undefined || this.#hasNamedObstacle) return;
     this.#hasNamedObstacle = true;
-    this.#host.announce(
+    this.#context.announce(
       `Restarting the database between runs, which is slower: ${escapeControls(obstacle)}.`,
     );
   }

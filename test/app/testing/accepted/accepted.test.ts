@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { createSecretHider } from '../../../../src/lib/command-secrets.ts';
 import { openAccepted } from '../../../../src/app/testing/accepted/accepted.ts';
 import { tempDir } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 
 const words = { results: ['twice'], traps: ['hang'] };
 const twice = (statement: string, ...places: string[]) => ({
@@ -16,9 +17,9 @@ const twice = (statement: string, ...places: string[]) => ({
 function open(text: string | null, command = ['app'], dir = tempDir()) {
   if (text !== null) writeFileSync(join(dir, 'replab.accepted.yaml'), text);
   return openAccepted(
-    { optionsFile: join(dir, 'replab.yaml'), hideSecrets: createSecretHider(command) },
+    fakeContext({ optionsFile: join(dir, 'replab.yaml') }),
+    { command, hideSecrets: createSecretHider(command) },
     'sweep',
-    command,
     { accept: true, accepted: null },
     words,
   );

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { DrillAcceptor } from '../../../../src/app/testing/drill/acceptance.ts';
 import { tempDir } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 
 const accepted = join(tempDir(), 'accepted.yaml');
 const entry = (scenario: string, result: string, more = 'engine: postgres') =>
@@ -10,16 +11,12 @@ const entry = (scenario: string, result: string, more = 'engine: postgres') =>
 
 function open(entries: readonly string[], stores = ['postgres']) {
   writeFileSync(accepted, `version: 1\ndrill:\n${entries.join('')}`);
-  return DrillAcceptor.open(
-    { stores, hideSecrets: String, isChecked: () => true, isNamed: () => false },
-    'app',
-    ['probe'],
-    {
-      accept: true,
-      accepted,
-      count: null,
-    },
-  );
+  return DrillAcceptor.open(fakeContext(), { stores, hideSecrets: String }, 'app', ['probe'], {
+    accept: true,
+    accepted,
+    count: null,
+    check: ['failed-reads'],
+  });
 }
 
 test.for([

@@ -9,6 +9,7 @@ import { PossibleDamage, ScenarioStop } from '../../../../src/app/testing/drill/
 import { UserServer } from '../../../../src/app/testing/program/user-server.ts';
 import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import { tempDir } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 import { inVirtualTime } from './virtual-time.ts';
 
 /** What happens with one new server. */
@@ -82,14 +83,9 @@ async function runJob(tasks: string, trials: readonly Trial[], options: object =
   const request = async (method: string) => method === 'reset' && log.push('reset');
   const stores = tasks.includes(':') ? 2 : 1;
   const parts = {
-    host: {
-      isChecked: () => false,
-      isNamed: () => false,
-      explainClosedPorts() {},
-      progress() {},
-      announce() {},
-    },
-    options: { 'leave-up': false, only: [], verify: null, ready: null, ...options },
+    context: fakeContext(),
+    program: { guard: { explainClosedPorts() {} } },
+    options: { 'leave-up': false, only: [], check: ['none'], verify: null, ready: null, ...options },
     series: { buildSetting: () => ({ variables: {}, dir }) },
     result: { warnings },
     has: Array.from({ length: stores }, () => ({ loading: false })),

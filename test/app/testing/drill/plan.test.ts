@@ -5,15 +5,10 @@ const usual = 'stale-dns vanish crash switchover restart follower-dies follower-
 const on = (store: string, names: string) => names.replaceAll(/\S+/g, `${store}:$&`);
 const both = ['postgres', 'redis'];
 
-const hostOf = (stores: readonly string[], check?: string) => ({
-  stores,
-  isChecked: (name: string) => name !== 'failed-reads' && check !== `no-${name}`,
-  isNamed: (name: string) => check === name,
-});
-const defaults = { only: [], all: false, count: null, promisesNoLoss: false };
+const defaults = { only: [], all: false, count: null, check: [], promisesNoLoss: false };
 
 function plan(stores: readonly string[], all: boolean, ...only: (readonly [string | null, string | null])[]) {
-  const { tasks, leftOut } = planDrill(hostOf(stores), {
+  const { tasks, leftOut } = planDrill(stores, {
     ...defaults,
     all,
     only: only.map(([store, scenario]) => ({ store, scenario })),
@@ -60,13 +55,13 @@ test('--upstream gets only the scenarios that break connections', () => {
 });
 
 test.for([
-  ['a named check', hostOf(both, 'lost-writes'), {}, 'postgres:lost-writes redis:lost-writes'],
-  ['--sync, only on the main store', hostOf(both), { promisesNoLoss: true }, 'postgres:lost-writes'],
-  ['--sync without its check', hostOf(both, 'no-lost-writes'), { promisesNoLoss: true }, ''],
-  ['--count, only on the main store', hostOf(both), { count: 'rows' }, 'postgres:lose-reply'],
-  ['--count', hostOf(['upstream']), { count: 'rows' }, 'lose-reply'],
-] as const)('the scenarios that are added by %s', ([, host, options, added]) => {
-  const { tasks } = planDrill(host, { ...defaults, ...options });
+  ['a named check', both, { check: ['lost-writes'] }, 'postgres:lost-writes redis:lost-writes'],
+  ['--sync, only on the main store', both, { promisesNoLoss: true }, 'postgres:lost-writes'],
+  ['--sync without its check', both, { check: ['no-lost-writes'], promisesNoLoss: true }, ''],
+  ['--count, only on the main store', both, { count: 'rows' }, 'postgres:lose-reply'],
+  ['--count', ['upstream'], { count: 'rows' }, 'lose-reply'],
+] as const)('the scenarios that are added by %s', ([, stores, options, added]) => {
+  const { tasks } = planDrill(stores, { ...defaults, ...options });
   const others = tasks.filter(({ scenario }) => !usual.includes(scenario));
   expect(others.map(nameTask).join(' ')).toBe(added);
 });

@@ -1,13 +1,14 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { hostClusters } from '../../../../src/app/testing/drill/cluster-stores.ts';
 import { DrillJob } from '../../../../src/app/testing/drill/drill-job.ts';
 import { runDrill } from '../../../../src/app/testing/drill/run-drill.ts';
 import { nameTask, type DrillTask } from '../../../../src/app/testing/drill/plan.ts';
 import type { DrillReport } from '../../../../src/app/testing/drill/result.ts';
 import { ScenarioStop } from '../../../../src/app/testing/drill/verdicts.ts';
+import { ProgramCluster, type StoresRequest } from '../../../../src/app/testing/stores/program-cluster.ts';
 import { tempDir } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 import { elapse, inVirtualTime, nowMs, patchProperties } from './virtual-time.ts';
 
 const dir = tempDir();
@@ -58,7 +59,8 @@ async function drill(
     if (outcome instanceof TypeError) throw outcome;
     return { outcome, output: '', course: null };
   };
-  const start = async (name: string, _prepare: unknown, stop?: AbortSignal) => {
+  const start = async (...args: readonly unknown[]) => {
+    const { name, stop } = args.at(-1) as StoresRequest;
     if (stop) await elapse(startMs);
     stop?.throwIfAborted();
     const request = async (method: string) => requests.push(`${name} ${method}`);
@@ -74,30 +76,27 @@ async function drill(
       end: async () => ends.has(name) || ends.set(name, nowMs()),
     };
   };
-  const host = {
-    explainClosedPorts() {},
+  const context = fakeContext({
     root: dir,
-    cluster: 'c',
+    typed: setting.typed && { options: setting.typed, calledAs: () => 'replab' },
+  });
+  const program = {
+    clusterName: 'c',
     stores,
     command: ['probe'],
-    signal: new AbortController().signal,
-    takeSignals: () => () => {},
     hideSecrets: String,
-    isChecked: (name: string) => setting.checks?.includes(name) === true,
-    isNamed: (name: string) => setting.checks?.includes(name) === true,
-    typed: setting.typed && { options: setting.typed, calledAs: () => 'replab' },
-    show() {},
-    start,
+    guard: { explainClosedPorts() {} },
   };
   const selections = only
     .split(' ')
     .map((word) => ({ scenario: word.split(':').at(-1), store: /(.*):/.exec(word)?.[1] ?? null }));
   const restore = patchProperties([
     [DrillJob.prototype, 'run', run],
+    [ProgramCluster, 'start', start],
     [process, 'platform', 'darwin'],
   ]);
-  const all = { ...usualOptions, only: selections, ...options };
-  const drilling = () => runDrill(hostClusters(host, all['leave-up']), all);
+  const all = { ...usualOptions, only: selections, check: ['none', ...(setting.checks ?? [])], ...options };
+  const drilling = () => runDrill(context, program, all);
   const { json, exit, next } = await inVirtualTime(drilling, setting).finally(restore);
   const report = json as unknown as DrillReport;
   const verdicts = report.runs.map((one) => `${nameTask(one)} ${one.verdict}`);

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { ServeOptions } from '../../../../src/app/testing/host.ts';
 import type { WatchedStore } from '../../../../src/app/testing/stores/unreached-store.ts';
-import { UserServer } from '../../../../src/app/testing/program/user-server.ts';
+import { UserServer, type ServeOptions } from '../../../../src/app/testing/program/user-server.ts';
 import {
   describeError,
   type ErrorDescription,
@@ -13,6 +12,7 @@ import { hasProc } from '../../../../src/cluster/os/proc.ts';
 import { reservePorts } from '../../../../src/cluster/servers/process/reserve-ports.ts';
 import { findEngine } from '../../../../src/engines/engines.ts';
 import { tempDir } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 
 test('a server starts again although its port has closed later than its process', async ({ signal }) => {
   const [port] = await reservePorts(1);
@@ -70,7 +70,7 @@ describe('a server that does not start', () => {
     const server = new UserServer({ serve: 'exit 3', ready: null, ...options } as ServeOptions, setting);
     onTestFinished(() => server.close());
     const thrown = await server
-      .require({ announce() {}, explainClosedPorts() {} }, stores)
+      .require(fakeContext(), { explainClosedPorts() {} }, stores)
       .catch((error: unknown) => error);
     return describeError(thrown as ReplabError);
   }

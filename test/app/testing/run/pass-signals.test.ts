@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { passSignals } from '../../../../src/app/testing/run/pass-signals.ts';
 import { readProcessTable } from '../../../../src/cluster/os/process-table.ts';
 import { until } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 
 const findWitness = () =>
   readProcessTable().find(
@@ -15,13 +16,13 @@ test.for([
 ] as const)('a %s to the group is not forwarded, if replab receives %j', async ([toGroup, received]) => {
   const forwarded: string[] = [];
   let receive!: (signal: NodeJS.Signals) => void;
-  const host = {
+  const context = fakeContext({
     takeSignals(handle: typeof receive) {
       receive = handle;
       return () => {};
     },
-  };
-  onTestFinished(passSignals(host, (signal) => forwarded.push(signal)));
+  });
+  onTestFinished(passSignals(context, (signal) => forwarded.push(signal)));
   receive('SIGHUP');
   await until('the witness to answer', () => forwarded.length > 0);
 

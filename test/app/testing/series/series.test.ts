@@ -1,25 +1,25 @@
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import type { ProgramHost } from '../../../../src/app/testing/host.ts';
 import { Series, type SeriesOptions } from '../../../../src/app/testing/series/series.ts';
+import type { StoresRequest } from '../../../../src/app/testing/stores/program-cluster.ts';
 import { tempDir } from '../../../support/until.ts';
+import { fakeContext } from '../fake-context.ts';
 
-function buildSeries(parts: object) {
-  const host = {
-    cluster: 'one',
-    root: tempDir(),
-    signal: new AbortController().signal,
-    ...parts,
-  } as ProgramHost;
-  const options = { jobs: 1, port: null, setup: null, junit: null } as SeriesOptions;
-  return new Series(host, 'drill', options, { runs: [], doubts: new Set(), warnings: [] });
+function buildSeries(startStores: (request: StoresRequest) => Promise<unknown>, context: object = {}) {
+  return new Series({
+    context: fakeContext({ root: tempDir(), ...context }),
+    program: { clusterName: 'one' },
+    name: 'drill',
+    options: { jobs: 1, port: null, setup: null, junit: null } as SeriesOptions,
+    result: { runs: [], doubts: new Set(), warnings: [] },
+    startStores,
+  });
 }
 
 test('a series keeps the signals until its clusters have ended, so that a second one adds no error', async () => {
   const steps: string[] = [];
   const cluster = { name: 'one', end: () => Promise.resolve().then(() => steps.push('the cluster ends')) };
-  const series = buildSeries({
-    start: () => Promise.resolve(cluster),
+  const series = buildSeries(() => Promise.resolve(cluster), {
     takeSignals(handle: (name: string) => void) {
       handle('SIGINT');
       return () => steps.push('the signals go back');
@@ -33,9 +33,7 @@ test('a series keeps the signals until its clusters have ended, so that a second
 });
 
 test('a series gives up a later start without an error', async () => {
-  const start = (_: string, __: unknown, stop: AbortSignal) =>
-    once(stop, 'abort').then(() => stop.throwIfAborted());
-  const series = buildSeries({ start });
+  const series = buildSeries(({ stop }) => once(stop!, 'abort').then(() => stop!.throwIfAborted()));
   const stop = new AbortController();
   const started = series.startNext(stop.signal);
   stop.abort();

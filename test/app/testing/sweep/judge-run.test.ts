@@ -5,6 +5,7 @@ import { judgeTrappedRun } from '../../../../src/app/testing/sweep/judge-run.ts'
 import { planSweep } from '../../../../src/app/testing/sweep/plan.ts';
 import { labelRun, pickGravest, type RunJudgement } from '../../../../src/app/testing/sweep/result.ts';
 import { CleanRuns } from '../../../../src/app/testing/sweep/datasets/clean-runs.ts';
+import { fakeContext } from '../fake-context.ts';
 import { playTrap } from './traces/play.ts';
 
 /** Judges a run that has ended with exit 1. Without `compares`, replab reads no data, as with --verify. */
@@ -139,11 +140,11 @@ test.for([
       find() {},
       listGone: (_: unknown, __: unknown, isWhole: boolean) => (isWhole ? [{}] : []),
     };
-    const host = { stores, typed: { options: { with: typed } } };
     const { gone } = new SweepAcceptor(file as never, String).review(
       { runs, plan, untriedTimeouts: [], skippedAtStartup: 0 } as never,
       options as never,
-      host as never,
+      stores,
+      fakeContext({ typed: { options: { with: typed } } as never }),
     );
     expect(gone).toHaveLength(dropped);
   },
