@@ -7,7 +7,7 @@ import { readerFailure } from '../../../model/commit.ts';
 import { isReaderFailure } from '../../../model/trap-outcomes.ts';
 import type { Context } from '../../cli/command.ts';
 import type { TestedProgram } from '../program/tested-program.ts';
-import { type StoresRequest, ProgramCluster } from '../stores/program-cluster.ts';
+import { ProgramCluster, type StoresRequest } from '../stores/program-cluster.ts';
 import { DrilledCluster } from './drilled-cluster.ts';
 import type { DrillStores, JobStores, ScenarioStores } from './job-stores.ts';
 import type { DrillOptions } from './options.ts';

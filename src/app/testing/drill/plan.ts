@@ -1,6 +1,6 @@
 /** Chooses the scenarios of a drill for each store. */
 import { findEngine } from '../../../engines/engines.ts';
-import { type DrillCheck, isChecked, isNamed } from '../../commands/clusters/check-option.ts';
+import { isChecked, isNamed, type DrillCheck } from '../../commands/clusters/check-option.ts';
 import { prefixStore, referToStore, type StoreRef } from '../stores/store-names.ts';
 import { upstreamStore } from './job-stores.ts';
 import type { DrillOptions, ScenarioSelection } from './options.ts';

@@ -1,6 +1,6 @@
 /** `drill --upstream` starts no cluster. It gives the program the address of a proxy before a server of the user. */
 import { tmpdir } from 'node:os';
-import { type CheckValues, isNamed } from '../../commands/clusters/check-option.ts';
+import { isNamed, type CheckValues } from '../../commands/clusters/check-option.ts';
 import { createProgramHider } from '../program/secrets.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
@@ -9,9 +9,9 @@ import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { engines } from '../../../engines/engines.ts';
 import { capitalize } from '../../../lib/text.ts';
 import {
-  type TestedProgram,
   checkCommand,
   nameNewCluster,
+  type TestedProgram,
   type ProgramOptions,
 } from '../program/tested-program.ts';
 import { DrilledUpstream, isAccepting, type UpstreamServer } from './drilled-upstream.ts';

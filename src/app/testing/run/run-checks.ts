@@ -2,7 +2,7 @@
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { capitalize, count } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
-import { type CheckName, type CheckValues, isChecked } from '../../commands/clusters/check-option.ts';
+import { isChecked, type CheckName, type CheckValues } from '../../commands/clusters/check-option.ts';
 import { titleStore } from '../stores/store-names.ts';
 import type { ProgramSummary } from './summary.ts';
 import { describeMiss } from './traps-text.ts';

@@ -9,7 +9,7 @@ import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { Context } from '../../cli/command.ts';
-import { type CheckValues, isChecked, isNamed } from '../../commands/clusters/check-option.ts';
+import { isChecked, isNamed, type CheckValues } from '../../commands/clusters/check-option.ts';
 import type { AcceptOptions } from '../accepted/accepted.ts';
 
 export interface CheckOptions extends AcceptOptions, CheckValues {

@@ -15,7 +15,7 @@ import { hidePasswords } from '../../../lib/url-password.ts';
 import type { Context } from '../../cli/command.ts';
 import { buildProgramEnv } from '../../commands/clusters/program-env.ts';
 import { nameSecondCluster } from '../../commands/clusters/second-store.ts';
-import { type StartedCluster, asksForBaseline, endStarted } from '../../commands/clusters/start-cluster.ts';
+import { asksForBaseline, endStarted, type StartedCluster } from '../../commands/clusters/start-cluster.ts';
 import type { ProgramCommand } from '../../commands/shared/program-commands.ts';
 import { withCluster } from '../../commands/shared/with-cluster.ts';
 import type { PageRun } from '../../report/page/page-data.ts';
