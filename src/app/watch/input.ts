@@ -3,6 +3,7 @@ import type { Key } from './keys.ts';
 import { findKeys } from './replay/keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, visibleNodes } from './selection.ts';
+import { splitTypedWords } from './typed-words.ts';
 import type { Pressed, ViewState } from './view-state.ts';
 import { respellNames } from '../commands/line-names.ts';
 
@@ -101,20 +102,6 @@ function submitted(scene: Scene, text: string, at: string | undefined): Pressed 
 function withoutHabits(words: readonly string[]): readonly string[] {
   const line = words[0] === 'npx' ? words.slice(1) : words;
   return respellNames(line[0] === 'replab' ? line.slice(1) : line);
-}
-
-/** Splits a line into words at blanks, except inside quotes. Null: a quote is not closed. */
-export function splitTypedWords(text: string): readonly string[] | null {
-  const words: string[] = [];
-  const form = /\s*(?:((?:[^\s'"]|'[^']*'|"[^"]*")+))/gy;
-  let at = 0;
-  for (let found = form.exec(text); found !== null; found = form.exec(text)) {
-    words.push(
-      found[1]!.replaceAll(/'([^']*)'|"([^"]*)"/g, (_, one?: string, two?: string) => one ?? two ?? ''),
-    );
-    at = form.lastIndex;
-  }
-  return text.slice(at).trim() === '' ? words : null;
 }
 
 const far = 1_000_000;

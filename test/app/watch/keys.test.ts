@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { viewNames } from '../../../src/app/text/view-names.ts';
 import { keyNames } from '../../../src/app/watch/app.ts';
-import { splitTypedWords } from '../../../src/app/watch/input.ts';
+import { splitTypedWords } from '../../../src/app/watch/typed-words.ts';
 import { formatCommandLine } from '../../../src/app/watch/screen.ts';
 import { keyBindings, lastKeys } from '../../../src/app/watch/keys.ts';
 import type { Painter } from '../../../src/app/text/line.ts';

@@ -6,7 +6,7 @@ import { openLab } from '../../../../src/app/labs/catalogue.ts';
 import { blocksOf, type Lab } from '../../../../src/app/labs/lab.ts';
 import { readLab } from '../../../../src/app/labs/parse/read-lab.ts';
 import { WhatIf } from '../../../../src/app/labs/player/what-if.ts';
-import { LineEditor } from '../../../../src/app/labs/screens/task/line-editor.ts';
+import { LineEditor } from '../../../../src/app/watch/line-editor.ts';
 import { tempDir } from '../../../support/until.ts';
 
 const head = '---\ntitle: T\nminutes: 1\n---\n\n';

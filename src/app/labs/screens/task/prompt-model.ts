@@ -17,7 +17,7 @@ import { joinPolls } from '../../../watch/observe/motion/seen-traffic.ts';
 import { MotionControl } from '../../../watch/motion-control.ts';
 import { motionSpeed, speedKeys } from '../../../watch/slow-motion.ts';
 import type { Size } from '../../../watch/scene.ts';
-import { LineEditor } from './line-editor.ts';
+import { LineEditor } from '../../../watch/line-editor.ts';
 
 const observeEveryMs = 1000;
 const maxEntries = 200;
