@@ -1,7 +1,7 @@
 /**
  * Draws the pictures of the docs from real runs. It needs Chromium.
  *
- * - docs/watch.svg and docs/dashboard.svg are animations of `watch`. Their frames come from the model and views of the
+ * - docs/watch.svg and docs/dashboard.svg are animations of `watch`. Their frames come from the model and components of the
  *   screen, and only the terminal is left out.
  * - docs/scene.svg is a scene of a lab's page.
  * - docs/playground.png is a screenshot of an example of the playground.
@@ -17,8 +17,7 @@ import { execa } from 'execa';
 import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
 import { ClusterObserver, observeCluster } from '../src/app/watch/observe/observe-cluster.ts';
 import { follow } from '../src/app/watch/feed.ts';
-import { frameOf } from '../src/app/watch/frame.ts';
-import { plainPainter } from '../src/app/text/line.ts';
+import { renderFrame } from '../src/app/watch/watch-screen.tsx';
 import { ScreenModel } from '../src/app/watch/model.ts';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
 import { TrafficReader } from '../src/app/watch/observe/motion/seen-traffic.ts';
@@ -106,7 +105,6 @@ async function openScreen(cluster: ClusterConnection): Promise<ScreenModel> {
     view: 'map',
     ascii: false,
     called: 'replab',
-    painter: plainPainter,
     size,
     nowMs: performance.now(),
     hasMotion: true,
@@ -126,8 +124,8 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
     model.receive(seen.snapshot, nowMs);
     model.observed(seen, nowMs);
     for (; model.seen.moment !== undefined; model.tick((nowMs += frameMs)))
-      screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameMs / 1000 });
-    screens.push({ lines: frameOf(model.scene(), size).lines, seconds: stillSeconds });
+      screens.push({ lines: renderFrame(model.frame(), true), seconds: frameMs / 1000 });
+    screens.push({ lines: renderFrame(model.frame(), true), seconds: stillSeconds });
   }
   return screens;
 }
@@ -163,7 +161,7 @@ async function takeBusyFrames(
       if (model.showsValues) continue;
       model.observed(await observer.pollHistories(model.seen.whole), performance.now());
       requireCompared(model, line);
-      screens.push({ lines: frameOf(model.scene(), size).lines, seconds: busyFrameMs / 1000 });
+      screens.push({ lines: renderFrame(model.frame(), true), seconds: busyFrameMs / 1000 });
       taken += 1;
     }
   }
@@ -173,7 +171,9 @@ async function takeBusyFrames(
 /** The manual says that built-in nodes are compared all the time, so the picture must not show an exception. */
 function requireCompared(model: ScreenModel, line: string): void {
   if (measureComparisonAge(model.seen.snapshot) < freshComparisonMs) return;
-  throw new Error(`After \`${line}\`, a node is no longer compared:\n${model.frame().join('\n')}`);
+  throw new Error(
+    `After \`${line}\`, a node is no longer compared:\n${renderFrame(model.frame(), false).join('\n')}`,
+  );
 }
 
 async function showCommand(model: ScreenModel, line: string): Promise<void> {

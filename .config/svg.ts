@@ -1,4 +1,4 @@
-import { widthOf, type Line, type Paint } from '../src/app/text/line.ts';
+import { widthOf, type Line, type Paint, type Span } from '../src/app/text/line.ts';
 
 interface Ink {
   readonly fill: string;
@@ -21,7 +21,8 @@ const inks: Readonly<Record<Paint, Ink>> = {
 const [cell, leading, margin] = [8.4, 16.3, 14];
 
 export interface TimedScreen {
-  readonly lines: readonly Line[];
+  /** The rows of a terminal, with their colour codes. */
+  readonly lines: readonly string[];
   readonly seconds: number;
 }
 
@@ -38,7 +39,7 @@ export function animateScreens(
   const lengths = [...new Set(screens.map((one) => one.seconds))];
   // Most rows are the same in many screens, so each is drawn once.
   const drawn = screens.map(({ lines }) =>
-    lines.map((line, row) => drawLine(line, row).join('')).filter(Boolean),
+    lines.map((line, row) => drawLine(readPaints(line), row).join('')).filter(Boolean),
   );
   const rows = [...new Set(drawn.flat())];
   return [
@@ -67,6 +68,33 @@ export function animateScreens(
     '</svg>',
     '',
   ].join('\n');
+}
+
+/** The SGR code by which a terminal shows each paint. An alarm and a point are also bold, so they come first. */
+const paintCodes = { alarm: 41, point: 35, good: 32, caution: 33, bad: 31, dim: 2, bold: 1 } satisfies Record<
+  Paint,
+  number
+>;
+/** The codes that each resetting code turns off. */
+const resets: Readonly<Record<number, readonly number[]>> = { 22: [1, 2], 39: [31, 32, 33, 35], 49: [41] };
+
+/** Splits a row at its colour codes. */
+function readPaints(row: string): Line {
+  const [first, ...pieces] = row.split('\u001B[');
+  const spans: Span[] = [first!];
+  let active: readonly number[] = [];
+  for (const piece of pieces) {
+    const end = piece.indexOf('m');
+    for (const code of piece.slice(0, end).split(';').map(Number)) {
+      // A new colour replaces the old one without a reset.
+      const ended = resets[code] ?? (resets[39]!.includes(code) ? resets[39]! : []);
+      active = [...active.filter((one) => !ended.includes(one)), code];
+    }
+    const paint = (Object.keys(paintCodes) as Paint[]).find((one) => active.includes(paintCodes[one]));
+    const text = piece.slice(end + 1);
+    if (text !== '') spans.push(paint === undefined ? text : [paint, text]);
+  }
+  return spans;
 }
 
 /** Each span is stretched to its cells, so that no font moves a column. */

@@ -30,7 +30,7 @@ export default defineConfig({
   root,
   test: {
     globalSetup: ['test/support/built.ts', 'test/support/leftovers.ts'],
-    setupFiles: ['test/support/built-entries.ts'],
+    setupFiles: ['test/support/built-entries.ts', 'test/support/tsx-loader.ts'],
     testTimeout: testLimitMs,
     hookTimeout: testLimitMs,
     expect: { poll: { timeout: longLimitMs } },

@@ -85,7 +85,9 @@ test('under a load and a failover, the dashboard is live, and every frame of the
     .filter((tMs) => tMs >= timeOf('partition') && tMs < timeOf('load-stopped'));
   const frames = times.map((tMs) => ({
     tMs,
-    lines: openAt(run, tMs, { view: 'map', size: { columns: 100, rows: 30 } }).player.model.frame(),
+    lines: openAt(run, tMs, { view: 'map', size: { columns: 100, rows: 30 } })
+      .text()
+      .split('\n'),
   }));
   const dashboards = frames.filter(({ lines }) => readRows(lines).size === 3);
   expect(dashboards.length).toBeGreaterThan(0.9 * frames.length);

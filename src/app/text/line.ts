@@ -204,7 +204,7 @@ export function beside(
 }
 
 /** Every line of every screen passes here, also one whose view did not call `safe`. */
-function guardSpan(span: Span): Span {
+export function guardSpan(span: Span): Span {
   const text = spanText(span);
   if (!hasControls(text)) return span;
   return typeof span === 'string' ? safe(text, false) : [span[0], safe(text, false)];

@@ -1,10 +1,12 @@
-import { Chalk } from 'chalk';
+import { Chalk, type ChalkInstance } from 'chalk';
 import { plainPainter, type Painter } from './line.ts';
 
-/** Uses the named colours of the terminal, so that the user's theme applies. An alarm also has a red background. */
 export function painterOf(colour: boolean): Painter {
-  if (!colour) return plainPainter;
-  const chalk = new Chalk({ level: 1 });
+  return colour ? paintWith(new Chalk({ level: 1 })) : plainPainter;
+}
+
+/** Uses the named colours of the terminal, so that the user's theme applies. An alarm also has a red background. */
+export function paintWith(chalk: ChalkInstance): Painter {
   return {
     good: chalk.green,
     caution: chalk.yellow,

@@ -1,9 +1,9 @@
-import { Box, Transform, useApp, useInput, usePaste, type Key as InkKey } from 'ink';
-import { createElement, memo, useEffect, useSyncExternalStore, type ReactElement } from 'react';
+import { useApp, useInput, usePaste, type Key as InkKey } from 'ink';
+import { useEffect, useSyncExternalStore, type ReactNode } from 'react';
 
-/** The source of the lines that the app shows, and the receiver of its keys. */
+/** The source of the screen that the app shows, and the receiver of its keys. */
 export abstract class ScreenSource {
-  #lines: readonly string[] = [];
+  #screen: ReactNode = null;
   #listener: (() => void) | null = null;
   /** Releases the terminal while `use` runs. The app sets it when it is mounted. */
   release: (use: () => void) => Promise<void> = () => Promise.resolve();
@@ -16,17 +16,16 @@ export abstract class ScreenSource {
     return () => (this.#listener = null);
   };
 
-  readonly lines = (): readonly string[] => this.#lines;
+  readonly screen = (): ReactNode => this.#screen;
 
-  protected setLines(lines: readonly string[]): void {
-    if (lines === this.#lines) return;
-    this.#lines = lines;
+  protected setScreen(screen: ReactNode): void {
+    this.#screen = screen;
     this.#listener?.();
   }
 }
 
-/** Shows each line as a component of its own, so that React skips lines that have not changed. */
-export function App({ stage }: { readonly stage: ScreenSource }): ReactElement {
+/** Shows the newest screen of `stage`, and passes keys and pasted text to it. */
+export function App({ stage }: { readonly stage: ScreenSource }): ReactNode {
   const { suspendTerminal } = useApp();
   useEffect(() => void (stage.release = suspendTerminal), [stage, suspendTerminal]);
   useInput((input, key) => {
@@ -34,21 +33,8 @@ export function App({ stage }: { readonly stage: ScreenSource }): ReactElement {
   });
   usePaste((text) => stage.paste(text));
 
-  const lines = useSyncExternalStore(stage.subscribe, stage.lines);
-  return createElement(
-    Box,
-    { flexDirection: 'column' },
-    lines.map((text, i) => createElement(Line, { key: i, text })),
-  );
+  return useSyncExternalStore(stage.subscribe, stage.screen);
 }
-
-/**
- * Ink measures the width of every `Text` again in each frame, which at 200×60 is two fifths of the cost of `watch`. A line
- * already fits the screen. So Ink lays out a placeholder of one cell, and `Transform` replaces it when the frame is drawn.
- */
-const Line = memo(({ text }: { readonly text: string }) =>
-  createElement(Transform, { transform: () => text }, '.'),
-);
 
 const special: readonly (readonly [keyof InkKey, string])[] = [
   ['upArrow', 'up'],

@@ -24,8 +24,8 @@ function quoteTyped(word: string): string {
 }
 
 function openLine(state: ViewState, words: readonly string[]): Pressed {
-  const text = words.map(quoteTyped).join(' ');
-  return { state: { ...state, input: { kind: 'command', text, at: state.selected } } };
+  const suggestion = words.map(quoteTyped).join(' ');
+  return { state: { ...state, input: { kind: 'command', suggestion, at: state.selected } } };
 }
 
 function listKeyWords({ state, observed }: Scene): readonly string[] {

@@ -3,29 +3,25 @@ import { viewNames } from '../text/view-names.ts';
 import { describeBytes } from '../../lib/size.ts';
 import { count } from '../../lib/text.ts';
 import { listClientOptions } from './client-keys.ts';
+import type { BodyProps } from './components/body.tsx';
+import type { FooterProps } from './components/footer.tsx';
+import type { HeadlineProps } from './components/headline.tsx';
+import type { PromptProps } from './components/prompt.tsx';
+import type { Display } from './components/screen.tsx';
+import type { TabsProps } from './components/tabs.tsx';
 import { dashboardView } from './dashboard/dashboard.ts';
 import { headline } from './headline.ts';
 import { hasSteadyWrites } from './history.ts';
+import { widthOfKeys, type KeyHint } from './key-hints.ts';
 import type { Key } from './keys.ts';
-import {
-  clipLine,
-  clipStart,
-  justify,
-  lineText,
-  safe,
-  widthOf,
-  widthOfLine,
-  wrapLine,
-  type Line,
-  type Span,
-} from '../text/line.ts';
+import { justify, lineText, safe, widthOfLine, wrapLine, type Line, type Span } from '../text/line.ts';
 import { cellOf, lateWord, roleOf } from './node-words.ts';
 import { findKeys } from './replay/keys.ts';
 import { describeSkip, drawPlayback } from './replay/playback-lines.ts';
 import type { Scene, Size } from './scene.ts';
 import { showsDashboard, visibleNodes, windowAround } from './selection.ts';
 import { body, type View, type ViewBody } from './view.ts';
-import type { Said } from './view-state.ts';
+import type { InputMode, Said } from './view-state.ts';
 import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
@@ -33,7 +29,20 @@ import { countsBytes, isRateMeasured, writesPerSecond } from './write-history.ts
 import { listDatabase } from '../text/status-text.ts';
 import { decodeAdvice, encodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
-export type ScreenFrame = Omit<ViewBody, 'note'>;
+/** The data of the components in `WatchScreen`, from top to bottom. A part that is null or empty takes no row. */
+export interface WatchFrame {
+  readonly display: Display;
+  readonly headline: HeadlineProps;
+  /** The name of the cluster, its size and its settings. */
+  readonly facts: readonly Line[];
+  readonly tabs: TabsProps | null;
+  readonly body: BodyProps;
+  /** The position of a replay, and a question or the answer to a command. */
+  readonly messages: readonly Line[];
+  readonly prompt: PromptProps | null;
+  readonly caption: readonly Line[];
+  readonly footer: FooterProps | null;
+}
 
 /** The smallest size for tables. A smaller screen has one line for each node. */
 const minSize: Size = { columns: 60, rows: 15 };
@@ -42,31 +51,45 @@ export function isSmall({ columns, rows }: Size): boolean {
   return columns < minSize.columns || rows < minSize.rows;
 }
 
-/** Makes the whole screen. The result never has more lines or columns than the screen. */
-export function frameOf(scene: Scene, size: Size): ScreenFrame {
+/** Chooses the content of each part of the screen. The view gets the rows that the other parts leave. */
+export function frameOf(
+  scene: Scene,
+  size: Size,
+): Pick<ViewBody, 'scrollMax' | 'buckets'> & { readonly frame: WatchFrame } {
   const { columns, rows } = size;
-  const { small, replay } = scene;
-  const top = [headline(scene, columns), ...(small ? [] : [about(scene, columns)])];
-  const bottom = [
-    ...(replay === undefined ? [] : drawPlayback(scene, replay, columns)),
-    ...(small ? [] : saidLines(scene, size)),
-    ...captionLines(scene, columns),
-    small ? smallFoot(scene, columns) : footer(scene, columns),
-  ];
-  const room: Size = { columns, rows: rows - top.length - bottom.length - (small ? 0 : 1) };
-  const { lines, scrollMax, note, buckets } = room.rows > 0 ? viewOf(scene)(scene, room) : body([]);
-  const tabs = small ? [] : [tabLine(scene, columns, note)];
-  const filler = Array.from({ length: Math.max(0, room.rows - lines.length) }, (): Line => []);
-  const all = [...top, ...tabs, ...lines.slice(0, Math.max(0, room.rows)), ...filler, ...bottom];
-  return {
-    lines: all
-      .slice(0, rows)
-      .map((line, i) =>
-        i === 0 ? banner(line, columns, scene) : clipLine(line, columns, scene.glyphs.more),
-      ),
-    scrollMax,
-    buckets,
+  const { small, glyphs, ascii, state, typed } = scene;
+  const bottom = bottomOf(scene, size);
+  const { messages, prompt, caption, footer } = bottom;
+
+  const topRows = small ? 1 : 3;
+  const bottomRows = messages.length + caption.length + Number(prompt !== null) + Number(footer !== null);
+  const height = Math.max(0, rows - topRows - bottomRows);
+  const { lines, scrollMax, note, buckets } =
+    height > 0 ? viewOf(scene)(scene, { columns, rows: height }) : body([]);
+
+  const frame: WatchFrame = {
+    display: { size, glyphs, ascii },
+    headline: headline(scene, columns),
+    facts: small ? [] : [about(scene, columns)],
+    tabs: small ? null : tabsOf(scene, note),
+    body: { lines, height, candidates: state.input.kind === 'command' ? typed.candidates : [] },
+    ...bottom,
   };
+  return { frame, scrollMax, buckets };
+}
+
+/** The parts below the view. On a small screen, the prompt, the messages and the keys share the last row. */
+function bottomOf(scene: Scene, size: Size): Pick<WatchFrame, 'messages' | 'prompt' | 'caption' | 'footer'> {
+  const { columns } = size;
+  const playback = scene.replay === undefined ? [] : drawPlayback(scene, scene.replay, columns);
+  const prompt = promptOf(scene);
+  const caption = captionLines(scene, columns);
+  if (scene.small) {
+    const footer = prompt === null ? smallFooterOf(scene, columns) : null;
+    return { messages: [...playback, ...caption], prompt, caption: [], footer };
+  }
+  const said = prompt === null ? saidLines(scene, size) : [];
+  return { messages: [...playback, ...said], prompt, caption, footer: footerOf(scene) };
 }
 
 function viewOf(scene: Scene): View {
@@ -75,14 +98,6 @@ function viewOf(scene: Scene): View {
   if (state.zoomed) return nodeView;
   if (showsDashboard(scene)) return dashboardView;
   return small ? nodeLines : views[state.view];
-}
-
-/** Cuts the headline to the width of the screen. An alarm fills the whole width. */
-function banner(line: Line, columns: number, { glyphs }: Scene): Line {
-  const [span] = clipLine(line, columns, glyphs.more);
-  if (span === undefined || typeof span === 'string' || span[0] !== 'alarm')
-    return span === undefined ? [] : [span];
-  return [[span[0], span[1] + ' '.repeat(Math.max(0, columns - widthOfLine([span])))]];
 }
 
 function about(scene: Scene, columns: number): Line {
@@ -117,62 +132,28 @@ function describeContents(scene: Scene): readonly string[] {
   return hasSteadyWrites(scene) && (state === 'equal' || state === 'unknown') ? [] : [`contents ${state}`];
 }
 
-function tabLine({ state, glyphs }: Scene, columns: number, note: string): Line {
-  const isView = state.input.kind !== 'help' && !state.zoomed;
-  const tabs = viewNames.flatMap((name, i): Span[] => {
-    const isThis = isView && name === state.view;
-    return isThis ? [['bold', `[${i + 1} ${name}]`], ' '] : [['dim', ` ${i + 1} ${name} `], ' '];
-  });
-  const title: Line = isView
-    ? tabs
-    : [
-        ['bold', state.input.kind === 'help' ? ' keys of this screen' : ` ${state.selected}`],
-        ['dim', '   Esc goes back'],
-      ];
-  // Keys also act on the selected node in views that do not list the nodes, so these views show its name here.
-  const isListed = state.zoomed || ['map', 'overview', 'links'].includes(state.view);
-  const right: Span[] = [
-    ...(isView && !isListed ? [['bold', `${glyphs.selected}${state.selected}`] as const, '  '] : []),
-    ...(state.filter === '' ? [] : [['caution', `/${state.filter}`] as const, '  ']),
-    ['dim', note],
-    ...(state.paused ? ['  ', ['alarm', ' HELD: Space continues '] as const] : []),
-    ' ',
-  ];
-  return justify(title, right, columns, glyphs.more);
+function tabsOf({ state }: Scene, note: string): TabsProps {
+  const nodePage = state.zoomed ? state.selected : null;
+  const page = state.input.kind === 'help' ? 'keys of this screen' : nodePage;
+  // Keys also act on the selected node in views that do not list the nodes, so the tabs show its name.
+  const isListed = ['map', 'overview', 'links'].includes(state.view);
+  const node = page === null && !isListed ? state.selected : null;
+  return {
+    names: viewNames,
+    selected: state.view,
+    page,
+    node,
+    filter: state.filter,
+    note,
+    isHeld: state.paused,
+  };
 }
 
-/**
- * The input line or the question; without these, the last command and its result. It can be longer than the screen is
- * wide.
- */
-function saidLine(scene: Scene, columns: number): Line {
-  const { state, ascii, glyphs } = scene;
-  const { input, said } = state;
-  const typing = (prompt: string, text: string, options: readonly string[] = []): Line => {
-    const after = options.map((word) => ` ${word}`).join('');
-    const room = columns - widthOf(prompt) - 1 - (scene.small ? 0 : after.length);
-    return [
-      ['bold', prompt],
-      clipStart(safe(text, ascii), room, glyphs.more),
-      ascii ? '_' : '█',
-      ...(after === '' ? [] : [['dim', after] as const]),
-    ];
-  };
-  switch (input.kind) {
-    case 'command':
-      return typing(
-        ` : ${scene.called} `,
-        input.text,
-        listClientOptions(input.text.trim().split(' '), input.at),
-      );
-    case 'filter':
-      return typing(' / ', state.filter);
-    case 'ask':
-      return justify([['alarm', ` ${safe(input.question, ascii)} `]], ['y / n '], columns, glyphs.more);
-    case 'help':
-    case 'keys':
-      return said === null ? [] : saidSpans(said, ascii);
-  }
+function promptOf({ state: { input }, typed: { text, cursor }, called }: Scene): PromptProps | null {
+  if (input.kind === 'filter') return { label: '/', text, cursor };
+  if (input.kind !== 'command') return null;
+  const options = listClientOptions(text.trim().split(' '), input.at);
+  return { label: `: ${called}`, text, cursor, suffix: options.map((word) => ` ${word}`).join('') };
 }
 
 const maxSaidLines = 6;
@@ -185,8 +166,7 @@ function saidLines(scene: Scene, { columns, rows }: Size): readonly Line[] {
     const lines = wrapLine(question, columns - 7, maxSaidLines, glyphs.more);
     return [...lines.slice(0, -1), justify(lines.at(-1)!, ['y / n '], columns, glyphs.more)];
   }
-  const said = saidLine(scene, columns);
-  if (state.input.kind !== 'keys' && state.input.kind !== 'help') return [said];
+  const said = state.said === null ? [] : saidSpans(state.said, scene.ascii);
   // Advice would be about a cluster of the past.
   if (scene.replay !== undefined) return [state.said === null ? describeSkip(scene.replay) : said];
   const advice = adviceOf(scene);
@@ -246,33 +226,23 @@ function adviceOf({ snapshot, whole: { health }, state, called }: Scene): Line {
   return [['caution', ` next: ${formatAdvice(advice, called)}${key}`]];
 }
 
-/**
- * Shows as many keys as fit, in the order of their table. The keys for help and for leaving are always at the right.
- */
-function footer(scene: Scene, columns: number): Line {
-  const { state } = scene;
+/** While the shortcuts are off, the footer explains the keys that work instead. */
+const inputHints: Readonly<Record<Exclude<InputMode['kind'], 'keys'>, string>> = {
+  ask: 'y yes   n no',
+  help: 'Up Down PgUp PgDn scroll   Home: beginning   End: end   Esc goes back',
+  command: 'Enter runs it   Esc cancels   Tab completes   Up repeats',
+  filter: 'Enter keeps it   Esc cancels',
+};
+
+function footerOf(scene: Scene): FooterProps {
+  const { kind } = scene.state.input;
+  if (kind !== 'keys') return { message: [['dim', ` ${inputHints[kind]}`]] };
   const { main, last } = findKeys(scene);
-  const label = (key: Key): readonly Span[] => [
-    ['bold', key.label ?? keyLabel(key.keys[0]!)],
-    ` ${key.footer}  `,
-  ];
-  const right = last.flatMap(label);
-  const hints: Readonly<Partial<Record<typeof state.input.kind, string>>> = {
-    ask: 'y yes   n no',
-    help: 'Up Down PgUp PgDn scroll   Home: beginning   End: end   Esc goes back',
-    command: 'Enter runs it   Esc cancels   Ctrl-W deletes a word',
-    filter: 'Enter keeps it   Esc cancels',
-  };
-  const hint = hints[state.input.kind];
-  if (hint !== undefined) return [['dim', ` ${hint}`]];
-  const left: Span[] = [' '];
-  for (const key of main) {
-    if (key.footer === undefined) continue;
-    const more = label(key);
-    if (widthOfLine([...left, ...more, ...right]) > columns) break;
-    left.push(...more);
-  }
-  return [...left, ' '.repeat(Math.max(0, columns - widthOfLine([...left, ...right]))), ...right];
+  return { keys: main.flatMap(hintOf), last: last.flatMap(hintOf), isSpread: true };
+}
+
+function hintOf({ keys, label = keyLabel(keys[0]!), footer, isEssential }: Key): readonly KeyHint[] {
+  return footer === undefined ? [] : [{ name: label, does: footer, isEssential: isEssential === true }];
 }
 
 const nodeLines: View = (scene, { rows }) => {
@@ -296,21 +266,24 @@ const nodeLines: View = (scene, { rows }) => {
   );
 };
 
-/**
- * The last line of a small screen: the text that the user types; otherwise the last command or the main keys, and the
- * key that leaves.
- */
-function smallFoot(scene: Scene, columns: number): Line {
-  const { state, glyphs } = scene;
-  const { kind } = state.input;
-  if (kind !== 'keys' && kind !== 'help') return saidLine(scene, columns);
-  const hint = (key: string, does: string): readonly Span[] => [['bold', ` ${key}`], ` ${does} `];
-  const [back, leave] = [hint('Esc', 'back'), hint('q', 'leave')];
-  if (kind === 'help') return [...back, ...hint('j k', 'scroll')];
-  const out = state.zoomed || state.filter !== '' ? back : leave;
-  if (state.said !== null) return justify(saidLine(scene, columns), out, columns, glyphs.more);
-  const filter: Line = state.filter === '' ? [] : [['caution', ` /${safe(state.filter, scene.ascii)} `]];
-  const left: Line = [...filter, ...hint('j k', state.zoomed ? 'scroll' : 'select'), ...hint('?', 'help')];
-  const whole: Line = [...left, ...out];
-  return widthOfLine(whole) <= columns ? whole : out;
+/** The last row of a small screen: a question, or else the last command or the main keys, with the key that leaves. */
+function smallFooterOf({ state, ascii, glyphs }: Scene, columns: number): FooterProps {
+  const { input, said, zoomed, filter } = state;
+  if (input.kind === 'ask') {
+    const question: Line = [['alarm', ` ${safe(input.question, ascii)} `]];
+    return { message: justify(question, ['y / n '], columns, glyphs.more) };
+  }
+  const back = { name: 'Esc', does: 'back' };
+  if (input.kind === 'help') return { last: [back, { name: 'j k', does: 'scroll' }] };
+
+  const last = [zoomed || filter !== '' ? back : { name: 'q', does: 'leave' }];
+  if (said !== null) return { message: saidSpans(said, ascii), last, isSpread: true };
+
+  const message: Line = filter === '' ? [] : [['caution', ` /${safe(filter, ascii)} `]];
+  const keys = [
+    { name: 'j k', does: zoomed ? 'scroll' : 'select' },
+    { name: '?', does: 'help' },
+  ];
+  const fits = widthOfLine(message) + widthOfKeys([...keys, ...last]) <= columns;
+  return fits ? { message, keys, last } : { last };
 }

@@ -5,11 +5,12 @@ import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
 import { ordinaryLagMs, type HealthFinding, type HealthNote } from '../../replication/status/observer.ts';
 import { followersText } from '../../replication/single-leader/observer/shard-report.ts';
+import type { HeadlineProps } from './components/headline.tsx';
 import { hasSteadyWrites } from './history.ts';
 import { isSlow } from './node-words.ts';
 import { isOrdinaryLag } from './ordinary-lag.ts';
 import { fitFindings, sortByHarm, type FittedFindings, type News } from './worst-news.ts';
-import { safe, type Line, type Paint } from '../text/line.ts';
+import { safe, type Paint } from '../text/line.ts';
 import type { Scene } from './scene.ts';
 
 const levels = ['bad', 'caution', 'good'] as const;
@@ -18,13 +19,13 @@ const levels = ['bad', 'caution', 'good'] as const;
  * The first line of every frame: the findings of the supervisor, and findings that only the screen has, such as the
  * keys that differ. The worst findings come first.
  */
-export function headline(scene: Scene, columns: number): Line {
+export function headline(scene: Scene, columns: number): HeadlineProps {
   const { glyphs } = scene;
   const findings = findingsOf(scene);
   const level = levels.find((one) => findings.some((finding) => finding.level === one))!;
   const paint: Paint = level === 'bad' ? 'alarm' : level;
   const mark = { good: glyphs.ok, caution: glyphs.warn, bad: glyphs.down }[level];
-  return [[paint, ` ${mark} ${fitHeadline(findings, columns, scene).line} `]];
+  return { paint, text: `${mark} ${fitHeadline(findings, columns, scene).line} ` };
 }
 
 /** The problems that the first line does not show in full: it counts them, shortens them, or joins their nodes. */

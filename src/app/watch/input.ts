@@ -1,11 +1,15 @@
 import { runAtNode } from './client-keys.ts';
 import type { Key } from './keys.ts';
+import type { LineEditor } from './line-editor.ts';
 import { findKeys } from './replay/keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, visibleNodes } from './selection.ts';
 import { splitTypedWords } from './typed-words.ts';
 import type { Pressed, ViewState } from './view-state.ts';
 import { respellNames } from '../commands/line-names.ts';
+
+/** Commands and filters each have their own history. */
+export type Editors = Readonly<Record<'command' | 'filter', LineEditor>>;
 
 function findKey(scene: Scene, name: string): Key | undefined {
   const { main, last } = findKeys(scene);
@@ -16,8 +20,13 @@ function findKey(scene: Scene, name: string): Key | undefined {
  * Returns the state after a key press. `name`: the typed character, or the name of a special key. While the user types
  * a text, letters have no other meaning, so that a filter cannot kill a node.
  */
-export function press(scene: Scene, name: string): Pressed {
-  const pressed = pressedAnywhere(scene, name);
+export function press(scene: Scene, name: string, editors: Editors): Pressed {
+  const pressed = pressedAnywhere(scene, name, editors);
+  const { input, filter } = pressed.state;
+  if (scene.state.input.kind === 'keys') {
+    if (input.kind === 'command') editors.command.reset(input.suggestion);
+    if (input.kind === 'filter') editors.filter.reset(filter);
+  }
   return { ...pressed, state: withSelection(scene, pressed.state) };
 }
 
@@ -29,61 +38,45 @@ function withSelection(scene: Scene, state: ViewState): ViewState {
   return first !== undefined && isSelectionHidden(now) ? { ...state, selected: first.id } : state;
 }
 
-function pressedAnywhere(scene: Scene, name: string): Pressed {
+function pressedAnywhere(scene: Scene, name: string, editors: Editors): Pressed {
   const { state } = scene;
   const { input } = state;
+  const closed: ViewState = { ...state, input: { kind: 'keys' } };
   if (name === 'ctrl-c' || name === 'ctrl-z' || name === 'ctrl-l') return findKey(scene, name)!.press(scene);
   switch (input.kind) {
     case 'help':
       return scrolledHelp(state, name);
     case 'ask': {
       const { words } = input;
-      const answered: ViewState = { ...state, input: { kind: 'keys' } };
-      if (name === 'y' || name === 'Y') return { state: answered, effect: { kind: 'run', words } };
-      return name === 'n' || name === 'N' || name === 'esc' || name === 'q' ? { state: answered } : { state };
+      if (name === 'y' || name === 'Y') return { state: closed, effect: { kind: 'run', words } };
+      return name === 'n' || name === 'N' || name === 'esc' || name === 'q' ? { state: closed } : { state };
     }
     case 'filter':
-      return typed(state, name, state.filter, {
-        change: (filter) => ({ state: { ...state, filter, scroll: 0 } }),
-        done: () => ({ state: { ...state, input: { kind: 'keys' } } }),
-        cancel: () => ({ state: { ...state, filter: input.before, input: { kind: 'keys' } } }),
-      });
+      if (name === 'enter') return { state: { ...closed, filter: editors.filter.take() } };
+      if (name === 'esc') return { state: { ...closed, filter: input.before } };
+      editors.filter.press(name);
+      return { state: withFilter(state, editors.filter.text) };
     case 'command':
-      return typed(state, name, input.text, {
-        change: (text) => ({ state: { ...state, input: { ...input, text } } }),
-        done: () => submitted(scene, input.text, input.at),
-        cancel: () => ({ state: { ...state, input: { kind: 'keys' } } }),
-      });
+      if (name === 'enter') return submitted(scene, editors.command.take(), input.at);
+      if (name === 'esc') return { state: closed };
+      if (name === 'tab') return { state, effect: { kind: 'complete' } };
+      editors.command.press(name);
+      return { state };
     case 'keys':
       return findKey(scene, name)?.press(scene) ?? { state };
   }
 }
 
 /** Adds pasted text to the text that the user types, as one line. Ignores it when no text is typed. */
-export function paste(scene: Scene, text: string): ViewState {
+export function paste(scene: Scene, text: string, editors: Editors): ViewState {
   const { state } = scene;
-  const line = text.replaceAll(/\p{C}+/gu, ' ');
-  if (state.input.kind === 'filter') {
-    return withSelection(scene, { ...state, filter: state.filter + line, scroll: 0 });
-  }
-  if (state.input.kind !== 'command') return state;
-  return { ...state, input: { ...state.input, text: state.input.text + line } };
+  const { kind } = state.input;
+  if (kind === 'command' || kind === 'filter') editors[kind].insert(text);
+  return kind === 'filter' ? withSelection(scene, withFilter(state, editors.filter.text)) : state;
 }
 
-interface Typing {
-  change(text: string): Pressed;
-  done(): Pressed;
-  cancel(): Pressed;
-}
-
-function typed(state: ViewState, name: string, text: string, { change, done, cancel }: Typing): Pressed {
-  if (name === 'enter') return done();
-  if (name === 'esc') return cancel();
-  if (name === 'backspace') return change([...text].slice(0, -1).join(''));
-  if (name === 'ctrl-u') return change('');
-  if (name === 'ctrl-w') return change(text.slice(0, text.trimEnd().lastIndexOf(' ') + 1));
-  if (name === 'space') return change(`${text} `);
-  return [...name].length === 1 ? change(text + name) : { state };
+function withFilter(state: ViewState, filter: string): ViewState {
+  return filter === state.filter ? state : { ...state, filter, scroll: 0 };
 }
 
 function submitted(scene: Scene, text: string, at: string | undefined): Pressed {

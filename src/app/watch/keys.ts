@@ -16,6 +16,8 @@ export interface Key {
   readonly does: string;
   /** The word in the footer. If the footer is too narrow, the last rows are left out. */
   readonly footer?: string;
+  /** The key stays in a narrow footer, and others give way. */
+  readonly isEssential?: true;
   /** The keys in the footer, if the row stands there for its opposite too. */
   readonly label?: string;
   /** The key works only in modes where one node takes the writes. */
@@ -60,8 +62,8 @@ const ask = (state: ViewState, question: string, words: readonly string[]): Pres
   state: { ...state, input: { kind: 'ask', question, words } },
 });
 
-const prompt = (state: ViewState, text: string): Pressed => ({
-  state: { ...state, input: { kind: 'command', text } },
+const prompt = (state: ViewState, suggestion: string): Pressed => ({
+  state: { ...state, input: { kind: 'command', suggestion } },
 });
 
 const show = (state: ViewState, view: ViewName): Pressed => ({
@@ -142,6 +144,7 @@ export const keyBindings: readonly Key[] = [
     group: 'node',
     does: 'kill it (SIGKILL): its messages in flight are lost; asks first',
     footer: 'kill',
+    isEssential: true,
     press: seen(({ state }) =>
       ask(state, `kill ${state.selected}, as if its machine failed?`, ['kill', state.selected]),
     ),
@@ -165,6 +168,7 @@ export const keyBindings: readonly Key[] = [
     group: 'network',
     does: 'heal all faults',
     footer: 'heal',
+    isEssential: true,
     press: ({ state }) => run(state, 'heal'),
   },
   {
@@ -172,6 +176,7 @@ export const keyBindings: readonly Key[] = [
     group: 'client',
     does: 'run any replab command, such as `put x 1`',
     footer: 'command',
+    isEssential: true,
     press: ({ state }) => prompt(state, ''),
   },
   {
@@ -192,6 +197,7 @@ export const keyBindings: readonly Key[] = [
     group: 'network',
     does: 'partition: type the groups; the suggestion separates the selected node',
     footer: 'partition',
+    isEssential: true,
     press: seen(({ state, snapshot }) =>
       prompt(state, `partition ${groupsFor(state.selected, snapshot.nodes)}`),
     ),

@@ -7,11 +7,11 @@ import type { ErrorDescription } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { isSameEpisode, type Observation } from './observe/observation.ts';
 import { eventRows } from './event-rows.ts';
-import { frameOf, isSmall } from './frame.ts';
+import { frameOf, isSmall, type WatchFrame } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
 import { advance, hasSteadyWrites, isMoving, maxEvents, noHistory, remember } from './history.ts';
-import { paste, press } from './input.ts';
-import { paintLine, type Painter } from '../text/line.ts';
+import { paste, press, type Editors } from './input.ts';
+import { LineEditor } from './line-editor.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
 import { isMapDashboard } from './selection.ts';
 import { initialState, type KeyEffect, type Said, type ViewState } from './view-state.ts';
@@ -25,7 +25,6 @@ export interface ModelOptions {
   readonly view: ViewName;
   readonly ascii: boolean;
   readonly called: string;
-  readonly painter: Painter;
   readonly size: Size;
   /** The local time when the snapshot arrived, in ms. */
   readonly nowMs: number;
@@ -48,6 +47,7 @@ export interface RunningCommand {
  * The data of the screen: the state of the cluster, and the choices of the user. The local time is always an argument.
  */
 export class ScreenModel {
+  readonly editors: Editors = { command: new LineEditor(), filter: new LineEditor() };
   readonly #options: ModelOptions;
   #seen: SeenCluster;
   /** The state that a held view shows; null if the view is not held. */
@@ -56,7 +56,6 @@ export class ScreenModel {
   #size: Size;
   /** The difference between the local time and the time of the cluster. */
   #skewMs: number;
-  #frame: readonly string[] = [];
   #newest: RunningCommand | null = null;
   /** The number of buckets of history on the screen. */
   #buckets = 0;
@@ -187,14 +186,14 @@ export class ScreenModel {
     }
     this.#motion.skip();
     this.#seen = { ...this.#seen, moment: undefined, omission: undefined };
-    const { state, effect } = press(this.scene(), name);
+    const { state, effect } = press(this.scene(), name, this.editors);
     if (state.paused !== this.#state.paused) this.#held = state.paused ? this.#seen : null;
     this.#state = state;
     return effect ?? null;
   }
 
   paste(text: string): void {
-    this.#state = paste(this.scene(), text);
+    this.#state = paste(this.scene(), text, this.editors);
   }
 
   resize(size: Size): void {
@@ -241,19 +240,17 @@ export class ScreenModel {
     const { kind, ascii, called } = this.#options;
     const glyphs = ascii ? asciiGlyphs : unicodeGlyphs;
     const small = isSmall(this.#size);
-    return { ...(this.#held ?? this.#seen), kind, state: this.#state, glyphs, ascii, called, small };
+    const state = this.#state;
+    const { text, cursor, candidates } = this.editors[state.input.kind === 'filter' ? 'filter' : 'command'];
+    const typed = { text, cursor, candidates };
+    return { ...(this.#held ?? this.#seen), kind, state, typed, glyphs, ascii, called, small };
   }
 
-  /** The lines of the screen. Returns the same array as before if no line has changed. */
-  frame(): readonly string[] {
-    const scene = this.scene();
-    const { lines, scrollMax, buckets } = frameOf(scene, this.#size);
+  /** What the screen shows at this moment. */
+  frame(): WatchFrame {
+    const { frame, scrollMax, buckets } = frameOf(this.scene(), this.#size);
     this.#buckets = buckets;
     if (this.#state.scroll > scrollMax) this.#state = { ...this.#state, scroll: scrollMax };
-    const { columns } = this.#size;
-    const painted = lines.map((line) => paintLine(line, columns, scene.glyphs.more, this.#options.painter));
-    const same = painted.length === this.#frame.length && painted.every((line, i) => line === this.#frame[i]);
-    if (!same) this.#frame = painted;
-    return this.#frame;
+    return frame;
   }
 }

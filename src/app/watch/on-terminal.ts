@@ -1,6 +1,8 @@
 import { render, type Instance } from 'ink';
 import { createElement } from 'react';
 import { App, type ScreenSource } from './app.ts';
+import { setColour } from './components/screen.tsx';
+import type { Completions } from './line-editor.ts';
 import type { Size } from './scene.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 
@@ -20,11 +22,7 @@ export interface ScreenIo {
    * Completes a line at a prompt: returns whole words, and the part of the line that they replace. `before` has the options
    * that name the prompt's cluster, and `root` is its state directory if that is not the user's own.
    */
-  complete(
-    line: string,
-    before: readonly string[],
-    root?: string,
-  ): Promise<readonly [readonly string[], string]>;
+  complete(line: string, before: readonly string[], root?: string): Promise<Completions>;
 }
 
 /** Shows a `ScreenSource` on the whole terminal, until `end`, `fail` or the signal closes it. */
@@ -66,6 +64,7 @@ export class OnTerminal<T> {
     // sets the raw mode too, but only after that frame.
     stdin.setRawMode(true);
     stdout.write('\r\u001B[K');
+    setColour(this.#io.colour);
     const ink = render(createElement(App, { stage: this.#stage }), {
       stdin,
       stdout,

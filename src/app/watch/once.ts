@@ -4,9 +4,9 @@ import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
-import { painterOf } from '../text/painter.ts';
 import { Player } from './replay/player.ts';
 import type { Size } from './scene.ts';
+import { renderFrame } from './watch-screen.tsx';
 import { requestEvents } from '../../cluster/control/client.ts';
 import { TrafficReader } from './observe/motion/seen-traffic.ts';
 
@@ -26,14 +26,13 @@ export async function frameOnce(
     view: options.view as ViewName,
     ascii: options.ascii,
     called,
-    painter: painterOf(colour),
     size,
     nowMs: 0,
   });
   model.add(await requestEvents(cluster));
   if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
   model.observed(observation);
-  return joinFrame(model);
+  return joinRows(renderFrame(model.frame(), colour));
 }
 
 /** The same for a time of a recorded run. */
@@ -42,12 +41,13 @@ export function replayOnce(
   size: Size,
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): string {
-  const { model } = new Player(replay, { called, painter: painterOf(colour), size });
+  const { model } = new Player(replay, { called, size });
+  const rows = renderFrame(model.frame(), colour);
   // A small screen has only one line below the position.
-  return model.scene().small ? model.frame().slice(0, -1).join('\n') : joinFrame(model);
+  return model.scene().small ? rows.slice(0, -1).join('\n') : joinRows(rows);
 }
 
-function joinFrame(model: ScreenModel): string {
-  // The last two lines are for messages and keys.
-  return model.frame().slice(0, -2).join('\n').trimEnd();
+function joinRows(rows: readonly string[]): string {
+  // The last two rows are for messages and keys.
+  return rows.slice(0, -2).join('\n').trimEnd();
 }

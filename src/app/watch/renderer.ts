@@ -1,6 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
+import { createElement } from 'react';
 import { ScreenSource } from './app.ts';
+import type { WatchFrame } from './frame.ts';
 import type { ScreenModel } from './model.ts';
 import type { KeyEffect } from './view-state.ts';
+import { WatchScreen } from './watch-screen.tsx';
 
 /** Changes within this time are drawn together. */
 const togetherMs = 15;
@@ -20,12 +24,13 @@ const usualEveryMs = 250;
 
 /**
  * Decides when the model is drawn: at most once in `everyMs`, but at once after a key, a fault or a new role, or for a
- * moving message, and only if a line has changed. A timer runs only while the screen changes by itself.
+ * moving message, and only if the frame has changed. A timer runs only while the screen changes by itself.
  */
 export class Renderer extends ScreenSource {
   readonly #model: ScreenModel;
   readonly #everyMs: number;
   readonly #onEffect: (effect: KeyEffect | null) => void;
+  #frame: WatchFrame | null = null;
   #drawnAt = Number.NEGATIVE_INFINITY;
   #draw: NodeJS.Timeout | null = null;
   #tick: NodeJS.Timeout | null = null;
@@ -41,7 +46,7 @@ export class Renderer extends ScreenSource {
     this.#model = model;
     this.#everyMs = everyMs;
     this.#onEffect = onEffect;
-    this.setLines(model.frame());
+    this.#showFrame();
   }
 
   press(name: string): void {
@@ -82,12 +87,19 @@ export class Renderer extends ScreenSource {
     this.#usedMs = usedMs;
   }
 
+  #showFrame(): void {
+    const frame = this.#model.frame();
+    if (isDeepStrictEqual(frame, this.#frame)) return;
+    this.#frame = frame;
+    this.setScreen(createElement(WatchScreen, { frame }));
+  }
+
   #drawNow(): void {
     this.#pace();
     clearTimeout(this.#draw ?? undefined);
     this.#draw = null;
     this.#drawnAt = performance.now();
-    this.setLines(this.#model.frame());
+    this.#showFrame();
     const isQuick = this.#model.hasMovingMessage;
     if ((!isQuick && !this.#model.isMoving) || (this.#tick !== null && (this.#isTickQuick || !isQuick)))
       return;

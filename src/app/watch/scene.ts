@@ -7,6 +7,7 @@ import type { Observation } from './observe/observation.ts';
 import type { TimelineMark } from './event-marks.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
+import type { LineEditor } from './line-editor.ts';
 import type { PlaybackState } from './replay/playback.ts';
 import type { ViewState } from './view-state.ts';
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
@@ -62,6 +63,8 @@ export interface ReplayView {
 export interface Scene extends SeenCluster {
   readonly kind: ClientKind;
   readonly state: ViewState;
+  /** The line at the prompt, while the user types a command or a filter. */
+  readonly typed: Pick<LineEditor, 'text' | 'cursor' | 'candidates'>;
   readonly glyphs: Glyphs;
   readonly ascii: boolean;
   /** The beginning of a command line where the user types it: `replab`, `npx replab`. */

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { WatchedCluster } from './watched.ts';
 import type { ViewName } from '../text/view-names.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
@@ -9,7 +10,6 @@ import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
 import { OnTerminal, type ScreenIo, sizeOf } from './on-terminal.ts';
-import { painterOf } from '../text/painter.ts';
 import { Renderer } from './renderer.ts';
 import type { KeyEffect } from './view-state.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
@@ -30,7 +30,6 @@ export async function showScreen(screen: WatchedCluster, io: ScreenIo): Promise<
     view: options.view as ViewName,
     ascii: options.ascii,
     called: io.called,
-    painter: painterOf(io.colour),
     size: sizeOf(io.stdout),
     nowMs: performance.now(),
     // A user who asks for few frames wants a calm screen.
@@ -45,7 +44,7 @@ class Screen {
   readonly #stage: Renderer;
   readonly #diffs: DiffReader;
   readonly #terminal: OnTerminal<string>;
-  readonly #called: string;
+  readonly #io: ScreenIo;
   readonly #observer: LiveObserver;
   /** The newest snapshot of all shards. */
   #whole: Snapshot;
@@ -55,7 +54,7 @@ class Screen {
   constructor(screen: WatchedCluster, io: ScreenIo, model: ScreenModel, whole: Snapshot) {
     this.#whole = whole;
     this.#screen = screen;
-    this.#called = io.called;
+    this.#io = io;
     this.#model = model;
     this.#stage = new Renderer(model, screen.options.everyMs, (effect) => this.#carryOut(effect));
     this.#terminal = new OnTerminal(io, this.#stage, (size) => {
@@ -132,6 +131,8 @@ class Screen {
         return;
       case 'run':
         return void this.#run(effect.words);
+      case 'complete':
+        return void this.#complete().catch((error: unknown) => this.#terminal.fail(error));
       case 'toggle-load':
         this.#loadToggles = this.#loadToggles.then(() => this.#toggleLoad());
         return;
@@ -147,10 +148,17 @@ class Screen {
     }
   }
 
+  /** The cluster of a lab has a state directory of its own. */
+  async #complete(): Promise<void> {
+    const { name, dir } = this.#screen.cluster;
+    await this.#model.editors.command.complete((line) => this.#io.complete(line, ['-c', name], dirname(dir)));
+    this.#stage.changed(true);
+  }
+
   async #run(words: readonly string[]): Promise<void> {
     const { cluster, options } = this.#screen;
     const run = this.#model.began(
-      formatCommandLine(this.#called, words, options.named ? cluster.name : null),
+      formatCommandLine(this.#io.called, words, options.named ? cluster.name : null),
       words,
     );
     this.#stage.changed(true);

@@ -29,8 +29,8 @@ export type InputMode =
   | { readonly kind: 'help' }
   /** `before`: the filter that Esc restores. */
   | { readonly kind: 'filter'; readonly before: string }
-  /** `at`: the node that gets the command if it reads or writes a key. */
-  | { readonly kind: 'command'; readonly text: string; readonly at?: NodeId }
+  /** `suggestion`: the line with which the prompt opens. `at`: the node that gets the command if it reads or writes a key. */
+  | { readonly kind: 'command'; readonly suggestion: string; readonly at?: NodeId }
   | { readonly kind: 'ask'; readonly question: string; readonly words: readonly string[] };
 
 /** The message above the keys: a command as users type it, and its result. */
@@ -44,6 +44,7 @@ export interface Said {
 export type KeyEffect =
   | { readonly kind: 'run'; readonly words: readonly string[] }
   | { readonly kind: 'toggle-load' }
+  | { readonly kind: 'complete' }
   | { readonly kind: 'move'; readonly move: PlaybackMove }
   | { readonly kind: 'leave' }
   | { readonly kind: 'interrupt' }

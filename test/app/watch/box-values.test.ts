@@ -33,7 +33,7 @@ function draw(seen: Observation, before?: Observation): readonly string[] {
 function drawMap(poll: Observation, newest: Snapshot): readonly string[] {
   const model = told([newest], { view: 'map', size: { columns: 100, rows: 30 } });
   model.observed(poll);
-  return model.frame();
+  return model.rows();
 }
 
 test('whenever each node is read, a plain value is that of the drawn position, and only such values are compared', async () => {

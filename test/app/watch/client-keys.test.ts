@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { chooseLoadCommand } from '../../../src/app/watch/client-keys.ts';
+import { frameOf } from '../../../src/app/watch/frame.ts';
+import { renderFrame } from '../../../src/app/watch/watch-screen.tsx';
 import { kindOf } from '../../support/kinds.ts';
 import { healthy, told } from './story.ts';
 
@@ -47,13 +49,28 @@ test.for([
   expect(chooseLoadCommand(scene, [])[1]).toBe(workload);
 });
 
-test('at 80×24, the footer and the first page of help have the keys of an experiment', () => {
+test.for(['single-leader', 'multi-leader', 'leaderless'] as const)(
+  '%s: at 80 columns, the footer of each view has kill, partition, heal and `:`',
+  (mode) => {
+    const model = told([healthy(3, 10, 0)]);
+    for (const key of ['1', 'd', '2', '3', '4', '5', 'enter', 'space']) {
+      model.press(key);
+      const { frame } = frameOf(model.scene(), { columns: 80, rows: 24 });
+      const { footer } = frameOf(
+        { ...model.scene(), kind: kindOf({ mode }) },
+        { columns: 80, rows: 3 },
+      ).frame;
+      expect(renderFrame({ ...frame, footer }, false).at(-1)).toMatch(
+        /^ w write +v read +x kill +h heal +: command +p partition +\? help +q leave$/,
+      );
+    }
+  },
+);
+
+test('at 80×24, the first page of help has the keys of an experiment', () => {
   const model = told([healthy(3, 10, 0)]);
-  expect(model.frame().at(-1)).toMatch(
-    /w write +v read +l load +x kill +s start +i cut off +h heal +\? help +q leave$/,
-  );
   model.press('?');
-  expect(model.frame().map((line) => line.slice(2, 4))).toEqual(
+  expect(model.rows().map((line) => line.slice(2, 4))).toEqual(
     expect.arrayContaining(['w ', 'v ', 'i ', 'h ', ': ', 'm ']),
   );
 });

@@ -3,13 +3,11 @@ import { isDeepStrictEqual, stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import xterm, { type Terminal } from '@xterm/headless';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { ScreenModel } from '../../../src/app/watch/model.ts';
 import { OnTerminal, type ScreenIo } from '../../../src/app/watch/on-terminal.ts';
-import { painterOf } from '../../../src/app/text/painter.ts';
 import { Renderer } from '../../../src/app/watch/renderer.ts';
 import type { Size } from '../../../src/app/watch/scene.ts';
 import { countCells } from '../../../src/lib/cells.ts';
-import { behind, healthy, halved, noLeader, told } from './story.ts';
+import { behind, healthy, halved, noLeader, told, type RenderedModel } from './story.ts';
 import { until } from '../../support/until.ts';
 
 /**
@@ -68,11 +66,17 @@ class FakeTty extends Writable {
 }
 
 /** Opens the screen on an emulated terminal, in the way of `watch`. */
-async function draw(model: ScreenModel, size: Size): Promise<Drawn> {
+async function draw(model: RenderedModel, size: Size): Promise<Drawn> {
   const stdout = new FakeTty(size);
   const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode() {}, ref() {}, unref() {} });
   const stage = new Renderer(model, 250, () => {});
-  const io = { stdin, stdout, signal: new AbortController().signal, onOpen() {} } as unknown as ScreenIo;
+  const io = {
+    stdin,
+    stdout,
+    colour: true,
+    signal: new AbortController().signal,
+    onOpen() {},
+  } as unknown as ScreenIo;
   const terminal = new OnTerminal<void>(io, stage, (now) => {
     model.resize(now);
     stage.changed(true);
@@ -93,7 +97,7 @@ async function draw(model: ScreenModel, size: Size): Promise<Drawn> {
     async after(change) {
       change();
       stage.changed(true);
-      const wanted = stage.lines().map((line) => stripVTControlCharacters(line).trimEnd());
+      const wanted = model.rows({ colour: true }).map((line) => stripVTControlCharacters(line).trimEnd());
       let shown: readonly string[] = [];
       await until('the frame', async () => isDeepStrictEqual((shown = await stdout.lines()), wanted), {
         show: () => [shown, wanted],
@@ -126,7 +130,7 @@ function busy(nodes: number): readonly Snapshot[] {
 }
 
 test('without a change nothing is written, and a key is one frame', async () => {
-  const model = told([healthy(5, 10, 1000)], { size: usual, painter: painterOf(true) });
+  const model = told([healthy(5, 10, 1000)], { size: usual });
   const drawn = await draw(model, usual);
   const snapshot = healthy(5, 10, 1000);
   for (let seq = 0; seq < 50; seq += 1) await drawn.after(() => model.receive({ ...snapshot, seq }, 1000));
@@ -143,7 +147,7 @@ test.for([
   [5, { columns: 80, rows: 24 }, 900],
   [50, { columns: 200, rows: 60 }, 10_500],
 ] as const)('busy, %i nodes: a frame a snapshot, of bounded size', async ([nodes, size, mostBytes]) => {
-  const model = told([healthy(nodes, 900, 4000)], { size, painter: painterOf(true) });
+  const model = told([healthy(nodes, 900, 4000)], { size });
   const drawn = await draw(model, size);
   for (const snapshot of busy(nodes)) await drawn.after(() => model.receive(snapshot, standsStill));
   const frames = drawn.frames();
@@ -161,7 +165,7 @@ test('no frame erases the screen, although each fills the last row', async () =>
 
   const frames = drawn.frames();
   expect(frames.length).toBeGreaterThan(10);
-  expect(model.frame().at(-1)).toContain('q leave');
+  expect(model.rows().at(-1)).toContain('q leave');
   // Ink erases the screen with one sequence, or with one for each whole row.
   const erasures = ['[J', '[2J', '[3J', '[2K'].map((sequence) => `\u001B${sequence}`);
   expect(frames.filter((frame) => erasures.some((erasure) => frame.includes(erasure)))).toEqual([]);
@@ -172,7 +176,7 @@ test('a change behind wide characters is drawn in its column', async () => {
   const drawn = await draw(model, usual);
   for (const key of [':', '名', '前', 'é', 'space', 'の', '1', 'backspace', '2'])
     await drawn.after(() => model.press(key));
-  expect(model.frame().join('\n')).toContain('名前é の2');
+  expect(model.rows().join('\n')).toContain('名前é の2');
   // Ink writes only the rest of the line, so it has to count the cells before it.
   expect(drawn.frames().at(-1)).not.toContain('名前');
 });

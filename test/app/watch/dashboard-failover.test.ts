@@ -8,7 +8,7 @@ import { behind, fault, noLeader, told } from './story.ts';
 function open(snapshot: Snapshot) {
   const model = told([snapshot], { view: 'map', size: { columns: 120, rows: 30 } });
   model.press('d');
-  const lines = model.frame().map((line) =>
+  const lines = model.rows().map((line) =>
     line
       .replaceAll(/[▁-█›]/g, '')
       .replaceAll(/ +/g, ' ')
@@ -29,9 +29,9 @@ describe('a screen that is opened when the leader is gone', () => {
 
   test('keeps the lag in the boxes, and in the age of reads', () => {
     const model = told([behind(3, 100, 5, 1000), noLeader(3, 100, 5000)], { view: 'map' });
-    expect(model.frame().join('\n')).toMatch(/3\+ behind.*8\+ behind/);
+    expect(model.rows().join('\n')).toMatch(/3\+ behind.*8\+ behind/);
     model.press('d');
-    expect(model.frame().join('\n')).toMatch(/reads +at n3 they can be .* old/);
+    expect(model.rows().join('\n')).toMatch(/reads +at n3 they can be .* old/);
   });
 
   test('does so too if the leader is only silent', () => {
@@ -120,5 +120,5 @@ test('PostgreSQL promises nothing under sync, because a session can turn it off'
 test('PostgreSQL gives its positions as LSNs', () => {
   const snapshot = { ...behind(3, 20_126_400, 0, 5000), engine: 'postgres' };
   expect(open(snapshot).lineOf('n1')).toContain('log ends at 0/1331AC0');
-  expect(told([snapshot], { view: 'map' }).frame().join('\n')).toContain('at 0/1331AC0');
+  expect(told([snapshot], { view: 'map' }).rows().join('\n')).toContain('at 0/1331AC0');
 });

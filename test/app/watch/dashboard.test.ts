@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import type { ScreenModel } from '../../../src/app/watch/model.ts';
 import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
 import type { FaultView, Snapshot } from '../../../src/model/snapshot.ts';
 import { firstLayout } from '../../../src/replication/layout.ts';
@@ -7,23 +6,23 @@ import { statusOf as leaderlessStatus } from '../../replication/leaderless/statu
 import type { Comparison } from '../../../src/replication/status/observer.ts';
 import { at, node, sample, silent } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
-import { plainPainter } from '../../../src/app/text/line.ts';
+import { paintLine, plainPainter } from '../../../src/app/text/line.ts';
 import { readEvent, type StoredEvent } from '../../../src/model/event.ts';
 import { countLoadReads } from '../../../src/app/watch/observe/load-reads.ts';
 import { observationOf, operationsOf } from './observe/seen.ts';
-import { behind, fault, halved, healthy, noLeader, told, twoLeaders } from './story.ts';
+import { behind, fault, halved, healthy, noLeader, told, twoLeaders, type RenderedModel } from './story.ts';
 
 const size = { columns: 100, rows: 24 };
 const watch = (snapshots: readonly Snapshot[]) => told(snapshots, { view: 'map', size });
-const textOf = (model: ScreenModel) => model.frame().join('\n');
-const rowOf = (model: ScreenModel, id: string) =>
+const textOf = (model: RenderedModel) => model.rows().join('\n');
+const rowOf = (model: RenderedModel, id: string) =>
   model
-    .frame()
+    .rows()
     .find((line) => line.slice(1).startsWith(`${id} `))
     ?.slice(1)
     .replaceAll(/[▁-█·]{2,}/g, '')
     .replaceAll(/ +/g, ' ');
-const isDashboard = (model: ScreenModel) => textOf(model).includes('what it costs');
+const isDashboard = (model: RenderedModel) => textOf(model).includes('what it costs');
 
 /** A snapshot every 200 ms, from 1 s until `untilMs`. */
 const until = (untilMs: number, snapshotAt: (tMs: number) => Snapshot) =>
@@ -117,7 +116,7 @@ describe('a single leader', () => {
   test('an ordinary lag is no warning, unless there is a fault or it lasts', () => {
     const lagging = (forMs: number, faults: readonly FaultView[] = []) => {
       const nodes = [node('n1'), node('n2', { replicas: [at(8)] })];
-      return watch([sample({ nodes, forMs, faults })]).frame()[0];
+      return watch([sample({ nodes, forMs, faults })]).rows()[0];
     };
     expect(lagging(200)).toBe(' ● n1 leads epoch 1@n1, followers keep up with new writes');
     expect(lagging(1000)).toContain('▲ n2 is 2 entries behind');
@@ -185,7 +184,7 @@ describe('a single leader', () => {
   test('the sides of a partition stand together, and the arrow keys follow the rows', () => {
     const cut = load(3000).map((one) => ({ ...one, faults: [fault('f1', 'isolate n2')] }));
     const model = watch(cut);
-    const rows = model.frame().slice(4, 8);
+    const rows = model.rows().slice(4, 8);
     expect(rows.map((row) => row.slice(0, 4).trim())).toEqual(['›n1', 'n3', '╌╌ ✕', 'n2']);
     model.press('down');
     expect(model.state.selected).toBe('n3');
@@ -250,7 +249,7 @@ describe('the rows of events', () => {
     [7100, 'n4', 'suspected', { node: 'n2' }],
     [7200, 'n5', 'suspected', { node: 'n1' }],
   ];
-  function tell(happenings: readonly Happening[], rows: number): ScreenModel {
+  function tell(happenings: readonly Happening[], rows: number): RenderedModel {
     const model = told(load(8000, 0, 5), { view: 'map', size: { columns: 80, rows } });
     model.add(
       happenings.map(([tMs, id, name, fields = {}], i) =>
@@ -259,8 +258,8 @@ describe('the rows of events', () => {
     );
     return model;
   }
-  const listEvents = (model: ScreenModel) =>
-    model.frame().flatMap((line) => /^ +\+[\d.]+s +(.*)/.exec(line)?.[1] ?? []);
+  const listEvents = (model: RenderedModel) =>
+    model.rows().flatMap((line) => /^ +\+[\d.]+s +(.*)/.exec(line)?.[1] ?? []);
 
   test('a small screen has the partition and the new leader, and not what followed', () => {
     expect(listEvents(tell(election, 24)).slice(-2)).toEqual([
@@ -309,7 +308,7 @@ describe('the graphs', () => {
         load(3000, 0, 5).map((one) => ({ ...one, faults })),
         { view: 'map', size: { columns: 80, rows } },
       )
-        .frame()
+        .rows()
         .flatMap((line, i) => (/largest lag|[┤└]/.test(line) ? [i] : []));
     const calm = findGraphs([]);
     expect(calm.length).toBeGreaterThanOrEqual(4);
@@ -323,7 +322,8 @@ describe('the graphs', () => {
       caution: (text: string) => `<${text}>`,
       good: (text: string) => `{${text}}`,
     };
-    const frame = told(stall, { view: 'map', size, painter }).frame();
+    const { body } = told(stall, { view: 'map', size }).frame();
+    const frame = body.lines.map((line) => paintLine(line, size.columns, '…', painter));
     const lines = frame.filter((line) => /[┤│]/.test(line));
     const rateAt = frame.findIndex((line) => line.includes('writes a second'));
     expect(lines.find((line) => line.includes(' 0 ┤'))).toMatch(/┤ +▂+▂?<█{2,3}>▂+$/);
@@ -337,7 +337,7 @@ describe('the graphs', () => {
 
   test('a lag, a pause of the writes and an event of one time are in one column', () => {
     const paused = until(7400, (tMs) => behind(3, 1000 + Math.min(tMs, 3000) / 10, tMs > 5000 ? 40 : 0, tMs));
-    const frame = watch(paused).frame();
+    const frame = watch(paused).rows();
     const [lag, rate] = [
       frame.find((line) => line.includes(' 0 ┤'))!,
       frame.findLast((line) => line.includes('┤'))!,
@@ -360,7 +360,7 @@ test('a diverged cluster names `diff`, on the dashboard and beside the boxes', (
 });
 
 describe('reads of a load, of which none was found stale', () => {
-  function watchReads(snapshots: readonly Snapshot[], canFindStale: boolean): ScreenModel {
+  function watchReads(snapshots: readonly Snapshot[], canFindStale: boolean): RenderedModel {
     const model = watch(snapshots);
     const last = snapshots.at(-1)!;
     const loadReads = { load: 'l1', total: 92, stale: 0, siblings: 0, lastMs: last.tMs, canFindStale };

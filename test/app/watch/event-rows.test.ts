@@ -28,7 +28,7 @@ describe('lanes', () => {
 
   test('a node of which nothing was told has none', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'events' });
-    const line = model.frame().find((text) => text.includes('The cut f1'));
+    const line = model.rows().find((text) => text.includes('The cut f1'));
     expect(line).toBe('   +3.10s  ✕  │     The cut f1 isolated n1 from the other nodes');
   });
 });
@@ -72,8 +72,8 @@ describe('the start of a cluster', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'map', size: { columns: 100, rows: 60 } });
     model.add(log(...start));
     model.press('enter');
-    expect(model.frame().join('\n')).toMatch(/events of n1.*\n.*A single-leader cluster of 2 nodes started/);
-    expect(model.frame().join('\n')).not.toMatch(/n1 started|became ready/);
+    expect(model.rows().join('\n')).toMatch(/events of n1.*\n.*A single-leader cluster of 2 nodes started/);
+    expect(model.rows().join('\n')).not.toMatch(/n1 started|became ready/);
   });
 });
 
@@ -107,10 +107,10 @@ describe('entries that a cut log discards', () => {
       log(...Array.from({ length: 40 }, (_, i) => ['n2', 'recovered', { reason: `mark ${i}` }] as const)),
     );
     for (let i = 0; i < 5; i += 1) model.press('up');
-    const before = model.frame().slice(3, -2);
+    const before = model.rows().slice(3, -2);
     model.add(discarded('n1', 30));
     model.add(discarded('n1', 30, 33));
-    expect(model.frame().slice(3, -2)).toEqual(before);
+    expect(model.rows().slice(3, -2)).toEqual(before);
   });
 });
 

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { ScreenModel } from '../../../src/app/watch/model.ts';
-import { healthy, noLeader, told } from './story.ts';
+import { healthy, noLeader, told, type RenderedModel } from './story.ts';
 
-const type = (model: ScreenModel, ...keys: readonly string[]): void => {
+const type = (model: RenderedModel, ...keys: readonly string[]): void => {
   for (const key of keys) model.press(key);
 };
 
@@ -30,10 +29,10 @@ describe('a filter and the selected node', () => {
       const model = told([healthy(3, 10, 1000)]);
       type(model, '/', 'l', 'e', 'a', 'd', 'enter');
       model.receive(noLeader(3, 10, 2000), 2000);
-      expect(model.frame().join('\n')).not.toMatch(/n1 +✕ killed/);
+      expect(model.rows().join('\n')).not.toMatch(/n1 +✕ killed/);
       expect(model.press(key)).toBeNull();
       expect(model.state).toMatchObject({ input: { kind: 'keys' }, zoomed: false });
-      expect(model.frame().join('\n')).toContain(
+      expect(model.rows().join('\n')).toContain(
         'the filter /lead hides n1: select another node, or press Esc',
       );
     },
@@ -51,7 +50,7 @@ describe('a filter and the selected node', () => {
     const model = told([healthy(3, 10, 1000)]);
     for (const key of ['4', '5']) {
       model.press(key);
-      expect(model.frame()[2]).toContain('›n1');
+      expect(model.rows()[2]).toContain('›n1');
     }
   });
 });
@@ -62,22 +61,22 @@ describe('a small screen', () => {
   test('keys select, whatever the view; what is selected can be looked at', () => {
     const model = told([healthy(5, 10, 1000)], { size, view: 'events' });
     type(model, 'j', 'j');
-    expect(model.frame().join('\n')).toMatch(/^›n3 /m);
+    expect(model.rows().join('\n')).toMatch(/^›n3 /m);
     type(model, 'enter');
-    expect(model.frame()[1]).toMatch(/^node +n3/);
-    expect(model.frame().at(-1)).toBe(' j k scroll  ? help  Esc back');
+    expect(model.rows()[1]).toMatch(/^node +n3/);
+    expect(model.rows().at(-1)).toBe(' j k scroll  ? help  Esc back');
   });
 
   test('how to leave is told beside what was said, typed or filtered', () => {
     const model = told([healthy(5, 10, 1000)], { size });
-    expect(model.frame().at(-1)).toBe(' j k select  ? help  q leave');
+    expect(model.rows().at(-1)).toBe(' j k select  ? help  q leave');
     model.ended(model.began('replab heal', ['heal']), { ok: true, exit: 0, text: 'x'.repeat(99) });
-    expect(model.frame().at(-1)).toMatch(/^ \$ replab heal {2}x+… +q leave$/);
+    expect(model.rows().at(-1)).toMatch(/^ \$ replab heal {2}x+… +q leave$/);
     type(model, 'esc', '/', '4', 'enter');
-    expect(model.frame().join('\n')).not.toContain('n2');
-    expect(model.frame().at(-1)).toBe(' /4  j k select  ? help  Esc back');
+    expect(model.rows().join('\n')).not.toContain('n2');
+    expect(model.rows().at(-1)).toBe(' /4  j k select  ? help  Esc back');
     type(model, 'x');
-    expect(model.frame().at(-1)).toMatch(/kill n4, as if .*y \/ n$/);
+    expect(model.rows().at(-1)).toMatch(/kill n4, as if .*y \/ n$/);
   });
 });
 
@@ -86,24 +85,24 @@ describe('what is typed', () => {
     const model = told([healthy(3, 10, 1000)]);
     model.press(':');
     model.paste(`put x ${'0123456789'.repeat(20)}`);
-    expect(model.frame().at(-2)).toMatch(/^ : replab …[0-9]*0123456789█$/);
-    expect(model.frame().at(-2)).toHaveLength(80);
+    expect(model.rows().at(-2)).toMatch(/^ : replab …[0-9]*0123456789█$/);
+    expect(model.rows().at(-2)).toHaveLength(80);
     type(model, 'Z');
-    expect(model.frame().at(-2)).toMatch(/6789Z█$/);
+    expect(model.rows().at(-2)).toMatch(/6789Z█$/);
   });
 
   test('help: its keys are told at its foot, and go to both ends', () => {
     const model = told([healthy(3, 10, 1000)]);
     model.press('?');
-    expect(model.frame().at(-1)).toContain('Home: beginning   End: end   Esc goes back');
+    expect(model.rows().at(-1)).toContain('Home: beginning   End: end   Esc goes back');
     for (const [end, home] of [
       ['G', 'g'],
       ['end', 'home'],
     ] as const) {
       model.press(end);
-      expect(model.frame().join('\n')).toContain('not known, because the node does not answer');
+      expect(model.rows().join('\n')).toContain('not known, because the node does not answer');
       model.press(home);
-      expect(model.frame().join('\n')).toContain('The selected node');
+      expect(model.rows().join('\n')).toContain('The selected node');
     }
   });
 });

@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { viewNames } from '../../../src/app/text/view-names.ts';
-import { frameOf } from '../../../src/app/watch/frame.ts';
-import { lineText, widthOf } from '../../../src/app/text/line.ts';
-import { painterOf } from '../../../src/app/text/painter.ts';
+import { widthOf } from '../../../src/app/text/line.ts';
 import { behind, differing, halved, healthy, noLeader, told, twoLeaders, writing } from './story.ts';
 import { fc } from '../../support/property.ts';
 
@@ -18,7 +16,7 @@ function gallery(snapshots: readonly Snapshot[], columns: number, rows: number, 
   const model = told(snapshots, { size: { columns, rows }, ascii, diff: differing });
   const pages = [...viewNames.map((_, i) => String(i + 1)), '1 d', 'enter', '?'].map((keys) => {
     for (const key of keys.split(' ')) model.press(key);
-    return `${'='.repeat(columns)}\n${model.frame().join('\n')}\n`;
+    return `${'='.repeat(columns)}\n${model.rows().join('\n')}\n`;
   });
   return pages.join('');
 }
@@ -41,7 +39,7 @@ describe('golden frames', () => {
   test('the moment a leader dies; and all is well', async () => {
     const frames = [noLeader(5, 1277, 12_000), healthy(5, 1310, 12_000)].map((last) =>
       told([...writing(5), last])
-        .frame()
+        .rows()
         .join('\n'),
     );
     await expect(frames.join(`\n${'='.repeat(80)}\n`)).toMatchFileSnapshot('golden/no-leader-5-80x24.txt');
@@ -49,7 +47,7 @@ describe('golden frames', () => {
 
   test('a setting nobody can tell is ?', () => {
     const lost = { ...noLeader(5, 1310, 12_000), options: { sync: null } };
-    expect(told([...writing(5), lost]).frame()[1]).toContain('sync ?');
+    expect(told([...writing(5), lost]).rows()[1]).toContain('sync ?');
   });
 
   test('too small for a table: a line for each node', async () => {
@@ -59,7 +57,7 @@ describe('golden frames', () => {
       [100, 6],
       [12, 3],
     ].map(([columns, rows]) =>
-      told([...writing(5), noLeader(5, 1310, 12_000)], { size: { columns: columns!, rows: rows! } }).frame(),
+      told([...writing(5), noLeader(5, 1310, 12_000)], { size: { columns: columns!, rows: rows! } }).rows(),
     );
     await expect(frames.map((lines) => lines.join('\n')).join('\n====\n')).toMatchFileSnapshot(
       'golden/small.txt',
@@ -67,8 +65,8 @@ describe('golden frames', () => {
   });
 
   test('colours go with words and signs, never alone', async () => {
-    const model = told([...writing(3), twoLeaders(3, 1310, 12_000)], { painter: painterOf(true) });
-    await expect(model.frame().join('\n')).toMatchFileSnapshot('golden/colour.txt');
+    const model = told([...writing(3), twoLeaders(3, 1310, 12_000)]);
+    await expect(model.rows({ colour: true }).join('\n')).toMatchFileSnapshot('golden/colour.txt');
   });
 });
 
@@ -118,12 +116,12 @@ describe('whatever was seen, whatever the size', () => {
           diff: differing,
         });
         for (const key of keys) model.press(key);
-        const { lines } = frameOf(model.scene(), { columns, rows });
+        const lines = model.rows();
         expect(lines).toHaveLength(rows);
-        const wide = lines.map(lineText).filter((text) => widthOf(text) > columns);
+        const wide = lines.filter((text) => widthOf(text) > columns);
         expect(wide).toEqual([]);
         const odd = ascii ? /[^ -~]/ : /\p{C}/u;
-        expect(lines.map(lineText).filter((text) => odd.test(text))).toEqual([]);
+        expect(lines.filter((text) => odd.test(text))).toEqual([]);
       }),
       { numRuns: 100 },
     );
@@ -131,17 +129,17 @@ describe('whatever was seen, whatever the size', () => {
 
   test('a resized screen shows what one of that size shows', () => {
     const model = told([...writing(5), twoLeaders(5, 1310, 12_000)]);
-    model.frame();
+    model.rows();
     for (const size of [...sizes, { columns: 50, rows: 10 }]) {
       model.resize(size);
-      expect(model.frame()).toEqual(told([...writing(5), twoLeaders(5, 1310, 12_000)], { size }).frame());
+      expect(model.rows()).toEqual(told([...writing(5), twoLeaders(5, 1310, 12_000)], { size }).rows());
     }
   });
 
-  test('nothing changed: the very same lines', () => {
+  test('nothing changed: an equal frame', () => {
     const model = told([...writing(5)]);
     const before = model.frame();
     model.receive({ ...writing(5).at(-1)!, seq: 99 }, 10_500);
-    expect(model.frame()).toBe(before);
+    expect(model.frame()).toStrictEqual(before);
   });
 });

@@ -22,7 +22,7 @@ test.for([
 ] as const)('%i dead nodes are counted, also in a mode that misses no leader', ([dead, start]) => {
   const nodes = [1, 2, 3, 4, 5].map((n) => observed(`n${n}`, null, n <= dead ? { state: 'killed' } : {}));
   const snapshot = buildSnapshot(observations(nodes, { mode: 'leaderless' }, { options: { n: '3' } }));
-  expect(told([snapshot], { view: 'events' }).frame()[0]).toContain(start);
+  expect(told([snapshot], { view: 'events' }).rows()[0]).toContain(start);
 });
 
 test.for([
@@ -43,7 +43,7 @@ test.for([
   const problems = findingsOf(model.scene()).filter(({ level }) => level !== 'good').length;
   for (let columns = 60; columns <= 240; columns += 1) {
     model.resize({ columns, rows: 15 });
-    const line = model.frame()[0]!;
+    const line = model.rows()[0]!;
     expect(line).toMatch(worst);
     expect(line).not.toContain('…');
     const shown = line.split(' · ').filter((part) => !/^\+|leads epoch/.test(part)).length;
@@ -55,7 +55,7 @@ test.for([
 test('help begins with the findings that had no room, and names each node', () => {
   const model = told([halved(50, 900, 0)]);
   model.press('?');
-  const [first, , , title, ...rest] = model.frame();
+  const [first, , , title, ...rest] = model.rows();
   expect(title).toBe('Findings for which the first line has no room');
   for (const text of ['n7 is killed', 'n9 is paused', 'n50 is 12 entries behind'])
     expect([first, ...rest].filter((line) => line!.includes(text))).toHaveLength(1);
@@ -64,5 +64,5 @@ test('help begins with the findings that had no room, and names each node', () =
 test('help begins with the keys if the first line has all findings', () => {
   const model = told([healthy(3, 10, 0)]);
   model.press('?');
-  expect(model.frame().join('\n')).not.toContain('Findings');
+  expect(model.rows().join('\n')).not.toContain('Findings');
 });

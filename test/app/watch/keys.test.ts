@@ -5,13 +5,11 @@ import { keyNames } from '../../../src/app/watch/app.ts';
 import { splitTypedWords } from '../../../src/app/watch/typed-words.ts';
 import { formatCommandLine } from '../../../src/app/watch/screen.ts';
 import { keyBindings, lastKeys } from '../../../src/app/watch/keys.ts';
-import type { Painter } from '../../../src/app/text/line.ts';
-import type { ScreenModel } from '../../../src/app/watch/model.ts';
 import { keyLabel } from '../../../src/app/watch/views/help.ts';
-import { healthy, noLeader, told, twoLeaders } from './story.ts';
+import { healthy, noLeader, told, twoLeaders, type RenderedModel } from './story.ts';
 
 const all = [...keyBindings, ...lastKeys];
-const screen = (model: ScreenModel): string => model.frame().join('\n');
+const screen = (model: RenderedModel): string => model.rows().join('\n');
 
 describe('the table of keys', () => {
   test('no key means two things', () => {
@@ -21,7 +19,7 @@ describe('the table of keys', () => {
 
   test('help tells of every one of them, the footer only of those', () => {
     const model = told([healthy(3, 10, 1000)], { size: { columns: 200, rows: 80 } });
-    const foot = model.frame().at(-1)!;
+    const foot = model.rows().at(-1)!;
     for (const {
       footer,
       keys: [name],
@@ -39,8 +37,8 @@ describe('the table of keys', () => {
     const words =
       effect?.kind === 'run' ? effect.words : state.input.kind === 'ask' ? state.input.words : null;
     if (words !== null) expect(commandNames).toContain(words[0]);
-    if (state.input.kind === 'command' && state.input.text !== '')
-      expect(commandNames).toContain(state.input.text.split(' ')[0]);
+    if (state.input.kind === 'command' && state.input.suggestion !== '')
+      expect(commandNames).toContain(state.input.suggestion.split(' ')[0]);
     expect(state.view).toBeOneOf([...viewNames]);
   });
 
@@ -87,20 +85,15 @@ describe('a question', () => {
 });
 
 describe('what became of a command', () => {
-  const kinds = ['good', 'caution', 'bad', 'dim', 'bold', 'alarm'] as const;
-  const marking = Object.fromEntries(
-    kinds.map((kind) => [kind, (text: string) => `<${kind}>${text}`]),
-  ) as Painter;
-
   test.for([
-    [0, '<good>n1 equal'],
-    [1, '<bad>exit 1: n1 equal'],
-    [2, '<caution>exit 2: n1 equal'],
-    [8, '<bad>exit 8: n1 equal'],
+    [0, ['good', 'n1 equal']],
+    [1, ['bad', 'exit 1: n1 equal']],
+    [2, ['caution', 'exit 2: n1 equal']],
+    [8, ['bad', 'exit 8: n1 equal']],
   ] as const)('exit %i', ([exit, shown]) => {
-    const model = told([healthy(3, 10, 1000)], { painter: marking });
+    const model = told([healthy(3, 10, 1000)]);
     model.ended(model.began('replab diff', ['diff']), { ok: true, exit, text: 'n1 equal' });
-    expect(model.frame().at(-2)).toContain(shown);
+    expect(model.frame().messages.flat()).toContainEqual(shown);
   });
 
   test('one that ends after a later one was begun is told only when it failed', () => {
@@ -109,9 +102,9 @@ describe('what became of a command', () => {
     const second = model.began('replab get b', ['get', 'b']);
     model.ended(second, { ok: true, exit: 0, text: 'B' });
     model.ended(first, { ok: true, exit: 0, text: 'A' });
-    expect(model.frame().at(-2)).toContain('$ replab get b  B');
+    expect(model.rows().at(-2)).toContain('$ replab get b  B');
     model.ended(first, { ok: true, exit: 8, text: 'A' });
-    expect(model.frame().at(-2)).toContain('$ replab get a  exit 8: A');
+    expect(model.rows().at(-2)).toContain('$ replab get a  exit 8: A');
   });
 
   test.for([
@@ -179,7 +172,7 @@ describe('typing', () => {
     expect(model.state.input).toEqual({ kind: 'keys' });
     model.press(':');
     model.paste('put x 1\nkill n1\n');
-    expect(model.state.input).toEqual({ kind: 'command', text: 'put x 1 kill n1 ' });
+    expect(model.frame().prompt?.text).toBe('put x 1 kill n1 ');
   });
 });
 
@@ -214,7 +207,7 @@ describe('looking', () => {
   test('scrolling ends at the ends, so that one key back moves at once', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'keys' });
     for (let i = 0; i < 5; i += 1) model.press('pagedown');
-    model.frame();
+    model.rows();
     expect(model.state.scroll).toBe(0);
     model.press('?');
     model.press('pagedown');
@@ -227,9 +220,9 @@ describe('looking', () => {
   test('the supervisor’s silence is told, above all else', () => {
     const model = told([noLeader(3, 10, 1000)]);
     model.silent(4000);
-    expect(model.frame()[0]).toContain('NO ANSWER from the supervisor for 4s');
+    expect(model.rows()[0]).toContain('NO ANSWER from the supervisor for 4s');
     model.silent(null);
-    expect(model.frame()[0]).toContain('no leader');
+    expect(model.rows()[0]).toContain('no leader');
   });
 });
 

@@ -2,8 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compareVersions } from '../../../src/modes/leaderless/client/compare-versions.ts';
 import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts';
 import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
-import { plainPainter } from '../../../src/app/text/line.ts';
-import { ScreenModel } from '../../../src/app/watch/model.ts';
+import { RenderedModel } from './story.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { LeaderlessStatus } from '../../../src/replication/leaderless/status.ts';
 import { noVersions, writeVersion, type KeyVersions } from '../../../src/replication/leaderless/siblings.ts';
@@ -61,8 +60,8 @@ describe('a cluster without a leader', () => {
   );
   const model = (): ScreenModel => {
     const size = { columns: 80, rows: 24 };
-    const shown = { view: 'overview', ascii: false, called: 'replab', painter: plainPainter } as const;
-    const screen = new ScreenModel({
+    const shown = { view: 'overview', ascii: false, called: 'replab' } as const;
+    const screen = new RenderedModel({
       kind: kindOf(lacking()),
       snapshot: lacking(),
       ...shown,
@@ -77,7 +76,7 @@ describe('a cluster without a leader', () => {
     const screen = model();
     const pages = ['2', '4', 'enter', '?'].map((key) => {
       screen.press(key);
-      return screen.frame().join('\n');
+      return screen.rows().join('\n');
     });
     await expect(pages.join(`\n${'='.repeat(80)}\n`)).toMatchFileSnapshot('golden/leaderless-80x24.txt');
   });
@@ -88,7 +87,7 @@ describe('a cluster without a leader', () => {
     screen.resize({ columns: 200, rows: 80 });
     const pages = ['1', '2', '3', '4', 'enter', '?'].map((key) => {
       screen.press(key);
-      return screen.frame().join('\n');
+      return screen.rows().join('\n');
     });
     expect(pages.join('\n').replaceAll('leaderless', '')).not.toMatch(/leader|promote|epoch/);
   });

@@ -31,7 +31,7 @@ function draw(snapshot: Snapshot, figures?: Pick<ShardReport, 'soleCopies' | 'co
     tMs: 5000 + i * 200,
     health: { ...health, shards: [{ ...health.shards[0]!, writes: i * 50 }] },
   }));
-  const lines = told(busy, { view: 'map' }).frame();
+  const lines = told(busy, { view: 'map' }).rows();
   expect(lines.join()).toContain('what it costs');
   const find = (label: string) =>
     lines

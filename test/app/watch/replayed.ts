@@ -1,5 +1,5 @@
 import { prepareReplay, type ReplayedRun } from '../../../src/app/report/replayed-run.ts';
-import { plainPainter } from '../../../src/app/text/line.ts';
+import { renderFrame } from '../../../src/app/watch/watch-screen.tsx';
 import { Player } from '../../../src/app/watch/replay/player.ts';
 import type { KeyEffect } from '../../../src/app/watch/view-state.ts';
 import type { Recording } from '../../../src/cluster/recording/recording.ts';
@@ -67,13 +67,10 @@ export function recordStory(over: Partial<Recording> = {}): ReplayedRun {
 export function openAt(run: ReplayedRun, startMs: number, how: TellOptions = {}) {
   const { view = 'overview', ascii = false, size = { columns: 80, rows: 24 } } = how;
   const options = { view, ascii, everyMs: 250, plain: false, once: false };
-  const player = new Player(
-    { run, startMs, plays: false, options },
-    { called: 'replab', painter: plainPainter, size },
-  );
+  const player = new Player({ run, startMs, plays: false, options }, { called: 'replab', size });
   return {
     player,
-    text: (): string => player.model.frame().join('\n'),
+    text: (): string => renderFrame(player.model.frame(), false).join('\n'),
     playback: () => player.model.seen.replay!.playback,
     /** Returns the effects other than moves. */
     press: (...names: readonly string[]): readonly KeyEffect[] =>

@@ -53,10 +53,10 @@ describe('history', () => {
   test('what a dead leader had that nobody else has is remembered', () => {
     const size = { columns: 120, rows: 24 };
     const model = told([healthy(3, 40, 1000), noLeader(3, 37, 2000)], { size });
-    expect(model.frame()[0]).toContain(
+    expect(model.rows()[0]).toContain(
       'no leader: writes are refused · n1 had at least 3 entries that followers lack · n1 is killed',
     );
-    expect(model.frame().join('\n')).toMatch(/n1 +✕ killed +\? +\(40\)/);
+    expect(model.rows().join('\n')).toMatch(/n1 +✕ killed +\? +\(40\)/);
   });
 });
 

@@ -5,7 +5,7 @@ import { at, lagging, node, ofSecond, sample, sharded } from '../../cluster/clie
 import { told } from './story.ts';
 
 function frameOf(snapshot: Snapshot): readonly string[] {
-  return told([snapshot], { size: { columns: 120, rows: 20 } }).frame();
+  return told([snapshot], { size: { columns: 120, rows: 20 } }).rows();
 }
 
 test('the screen shows the first shard, who leads which, and what is wrong in the others', () => {

@@ -9,7 +9,7 @@ import type { DiffView, Size } from '../../../src/app/watch/scene.ts';
 import { halved, healthy, noLeader, told, twoLeaders, writing } from './story.ts';
 
 const shown = (snapshot: Snapshot, view: ViewName, size: Size, diff?: DiffView): readonly string[] =>
-  told([snapshot], { view, size, ...(diff === undefined ? {} : { diff }) }).frame();
+  told([snapshot], { view, size, ...(diff === undefined ? {} : { diff }) }).rows();
 
 const narrow = { columns: 80, rows: 24 };
 const wide = { columns: 120, rows: 40 };
@@ -137,14 +137,14 @@ describe('the page of a node', () => {
   test('tells the faults that affect it, and when they came', () => {
     const model = told([...writing(3), twoLeaders(3, 1310, 12_000)], { size: wide });
     model.press('enter');
-    const page = model.frame().join('\n');
+    const page = model.rows().join('\n');
     expect(page).toMatch(/── faults that affect n1 ─+\n✕ f1 isolate n1 {2}since \+3.10s/);
     expect(page).toMatch(/events of n1 [^]*\+3.10s {2}✕ The cut f1 isolated n1/);
     model.press('right');
-    expect(model.frame().join('\n')).toMatch(/── faults that affect n2 ─+\n✕ f1 isolate n1/);
+    expect(model.rows().join('\n')).toMatch(/── faults that affect n2 ─+\n✕ f1 isolate n1/);
     const well = told([healthy(3, 10, 0)], { size: wide });
     well.press('enter');
-    expect(well.frame().join('\n')).not.toContain('faults that affect');
+    expect(well.rows().join('\n')).not.toContain('faults that affect');
   });
 });
 
@@ -152,7 +152,7 @@ describe('what a command said', () => {
   const told80 = (text: string, snapshot = healthy(3, 10, 0)): readonly string[] => {
     const model = told([snapshot]);
     model.ended(model.began('replab put x 1', ['put', 'x', '1']), { ok: true, exit: 0, text });
-    return model.frame();
+    return model.rows();
   };
   const words = (count: number): string => Array.from({ length: count }, (_, i) => `word${i + 10}`).join(' ');
 
@@ -182,9 +182,9 @@ describe('what a command said', () => {
 
   test('command lines begin as they are typed here', () => {
     const model = told([noLeader(3, 10, 0)], { called: 'npx replab' });
-    expect(model.frame().at(-2)).toBe(' next: npx replab promote n2 (m on n2)');
+    expect(model.rows().at(-2)).toBe(' next: npx replab promote n2 (m on n2)');
     model.press(':');
-    expect(model.frame().at(-2)).toMatch(/^ : npx replab █/);
+    expect(model.rows().at(-2)).toMatch(/^ : npx replab █/);
   });
 
   test.for([5, 20, 80])('no line is wider than %i cells', (width) => {

@@ -6,6 +6,7 @@ import { readData } from '../../../src/app/labs/playground/disks.ts';
 import { PlayOperator } from '../../../src/app/labs/playground/operator.ts';
 import type { Setup } from '../../../src/app/labs/playground/setup.ts';
 import { Traffic } from '../../../src/app/labs/playground/traffic.ts';
+import { lineText } from '../../../src/app/text/line.ts';
 import type { ScreenModel } from '../../../src/app/watch/model.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { told } from './story.ts';
@@ -97,11 +98,12 @@ export class SimulatedWatch {
       .some((one) => one === value || successors.includes(one));
   }
 
-  /** Lets the time pass until the next round of probes, and returns its frame. */
+  /** Lets the time pass until the next round of probes, and returns its headline and its view. Ink would take too long to draw each frame. */
   probe(): readonly string[] {
     this.cluster.world.run(this.nowMs + probeMs);
     this.snapshot = this.cluster.takeSnapshot();
     this.#model.receive(this.snapshot, this.nowMs);
-    return this.#model.frame();
+    const { headline, body } = this.#model.frame();
+    return [` ${headline.text}`, ...body.lines.map(lineText)];
   }
 }

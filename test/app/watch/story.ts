@@ -4,7 +4,7 @@ import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.
 import { linksOf } from '../../../src/model/link-endpoint.ts';
 import { parsePosition } from '../../../src/replication/log/position.ts';
 import type { ViewName } from '../../../src/app/text/view-names.ts';
-import { plainPainter, type Painter } from '../../../src/app/text/line.ts';
+import { renderFrame } from '../../../src/app/watch/watch-screen.tsx';
 import { ScreenModel } from '../../../src/app/watch/model.ts';
 import type { DiffView, Size } from '../../../src/app/watch/scene.ts';
 import { at, node, sample, silent, type ClusterSample } from '../../cluster/client/sample.ts';
@@ -192,29 +192,28 @@ export interface TellOptions {
   readonly view?: ViewName;
   readonly ascii?: boolean;
   readonly size?: Size;
-  readonly painter?: Painter;
   readonly called?: string;
   readonly diff?: DiffView;
 }
 
+export class RenderedModel extends ScreenModel {
+  /** The rows of the screen, as Ink draws them. */
+  rows({ colour = false } = {}): readonly string[] {
+    return renderFrame(this.frame(), colour);
+  }
+}
+
 /** A model that has seen these snapshots, one after the other, and what happened. */
-export function told(snapshots: readonly Snapshot[], options: TellOptions = {}): ScreenModel {
+export function told(snapshots: readonly Snapshot[], options: TellOptions = {}): RenderedModel {
   const [first, ...rest] = snapshots;
-  const {
-    view = 'overview',
-    ascii = false,
-    size = { columns: 80, rows: 24 },
-    painter = plainPainter,
-    called = 'replab',
-  } = options;
-  const model = new ScreenModel({
+  const { view = 'overview', ascii = false, size = { columns: 80, rows: 24 }, called = 'replab' } = options;
+  const model = new RenderedModel({
     kind: kindOf(first),
     snapshot: first!,
     view,
     ascii,
     called,
     size,
-    painter,
     nowMs: first!.tMs,
   });
   for (const snapshot of rest) model.receive(snapshot, snapshot.tMs);

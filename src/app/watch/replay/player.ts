@@ -18,7 +18,7 @@ export class Player {
 
   constructor(
     { run, startMs, plays, options }: Omit<WatchedRun, 'kind' | 'stream'>,
-    screen: Pick<ModelOptions, 'called' | 'painter' | 'size'>,
+    screen: Pick<ModelOptions, 'called' | 'size'>,
   ) {
     this.#timeline = new ReplayTimeline(run);
     this.#playback = startPlayback(startMs, plays);

@@ -1,6 +1,5 @@
 import type { WatchedRun } from '../watched.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
-import { painterOf } from '../../text/painter.ts';
 import { Renderer } from '../renderer.ts';
 import type { KeyEffect } from '../view-state.ts';
 import { Player } from './player.ts';
@@ -12,11 +11,7 @@ const minIntervalMs = 15;
 /** Plays a run until the user leaves or the signal aborts. Gives the terminal back before it returns or throws. */
 export async function showReplay(replay: WatchedRun, io: ScreenIo): Promise<void> {
   const everyMs = Math.max(minIntervalMs, replay.options.everyMs);
-  const player = new Player(replay, {
-    called: io.called,
-    painter: painterOf(io.colour),
-    size: sizeOf(io.stdout),
-  });
+  const player = new Player(replay, { called: io.called, size: sizeOf(io.stdout) });
   const stage = new Renderer(player.model, everyMs, carryOut);
   const terminal = new OnTerminal<void>(io, stage, (size) => {
     player.model.resize(size);

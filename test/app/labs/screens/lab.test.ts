@@ -1,3 +1,4 @@
+import { createElement } from 'react';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
@@ -11,7 +12,9 @@ import { readLab } from '../../../../src/app/labs/parse/read-lab.ts';
 import { hideFolder } from '../../../../src/app/labs/run/run-dir.ts';
 import { commandsOfScreen, findStartLine, startsAnew } from '../../../../src/app/labs/player/step-screen.ts';
 import { commandLines, outputLines } from '../../../../src/app/labs/screens/lab/command-lines.ts';
-import { labLines } from '../../../../src/app/labs/screens/lab/frame.ts';
+import { labFrameOf } from '../../../../src/app/labs/screens/lab/frame.ts';
+import { LabScreen } from '../../../../src/app/labs/screens/lab/lab-screen.tsx';
+import { renderRows } from '../../../../src/app/watch/components/screen.tsx';
 import { keyFor, labKeys } from '../../../../src/app/labs/screens/lab/keys.ts';
 import {
   LabModel,
@@ -20,7 +23,7 @@ import {
 } from '../../../../src/app/labs/screens/lab/model.ts';
 import { proseLines } from '../../../../src/app/text/prose.ts';
 import { shellLines } from '../../../../src/lib/shell-lines.ts';
-import { plainPainter, lineText, widthOf } from '../../../../src/app/text/line.ts';
+import { lineText, widthOf } from '../../../../src/app/text/line.ts';
 import { root } from '../../../support/root.ts';
 import { drawFake, fakePlayer, markedLab } from './played-lab.ts';
 
@@ -46,7 +49,8 @@ function modelOf(columns = 80, rows = 24, options: Partial<LabModelOptions> = {}
   });
 }
 
-const screen = (model: LabModel): string => labLines(model, plainPainter).join('\n');
+const screen = (model: LabModel): string =>
+  renderRows(createElement(LabScreen, { frame: labFrameOf(model) }), model.size.columns, false).join('\n');
 
 async function press(model: LabModel, ...names: readonly string[]): Promise<LabKeyEffect | null> {
   let effect: LabKeyEffect | null = null;

@@ -6,7 +6,6 @@ import { openLab } from '../../../../src/app/labs/catalogue.ts';
 import { blocksOf, type Lab } from '../../../../src/app/labs/lab.ts';
 import { readLab } from '../../../../src/app/labs/parse/read-lab.ts';
 import { WhatIf } from '../../../../src/app/labs/player/what-if.ts';
-import { LineEditor } from '../../../../src/app/watch/line-editor.ts';
 import { tempDir } from '../../../support/until.ts';
 
 const head = '---\ntitle: T\nminutes: 1\n---\n\n';
@@ -135,13 +134,4 @@ test('"what if" repeats a lab up to a line with its seed, and a typed line goes 
     command: { words: ['kill', '-c', 'cache', 'n1'] },
   });
   expect(whatIf.read('watch')).toMatchObject({ kind: 'refused' });
-});
-
-test('the prompt edits in the middle of a line, has a history, and takes no control characters', () => {
-  const editor = new LineEditor();
-  editor.insert('put x\u001B1');
-  for (const key of ['left', 'left', 'y', 'ctrl-o']) editor.press(key);
-  expect(editor.take()).toBe('put xy 1');
-  for (const key of ['ctrl-d', 'up', 'ctrl-w']) editor.press(key);
-  expect(editor.text).toBe('put xy ');
 });

@@ -2,7 +2,11 @@ import type { Lab } from '../../lab.ts';
 import { findClusterName } from '../../run/named-clusters.ts';
 import { commandsOfScreen } from '../../player/step-screen.ts';
 import { labelCoursePosition } from '../../course/standing.ts';
-import { justify, paintLine, safe, widthOfLine, type Line, type Painter } from '../../../text/line.ts';
+import { safe, type Line } from '../../../text/line.ts';
+import type { BodyProps } from '../../../watch/components/body.tsx';
+import type { HeadlineProps } from '../../../watch/components/headline.tsx';
+import type { Display } from '../../../watch/components/screen.tsx';
+import type { KeyHint } from '../../../watch/key-hints.ts';
 import { keyFor, labKeys } from './keys.ts';
 import { indented, widthOfPage, labelRule } from './layout.ts';
 import type { LabModel } from './model.ts';
@@ -18,15 +22,23 @@ const namedPages = {
   end: { heading: 'Done', draw: endPage },
 } as const;
 
-/**
- * The lines of the screen, formatted for the terminal. There are never more lines or columns than it has. Also tells
- * the model how far the page can scroll.
- */
-export function labLines(model: LabModel, painter: Painter): readonly string[] {
-  const { columns, rows } = model.size;
-  const top = [headLine(model), headingLine(model)];
-  const notice = model.notice === null ? [] : wrapWhole(safe(model.notice, model.ascii), widthOfPage(model));
-  const whole = Math.max(1, rows - top.length - 1);
+/** The data of the components in `LabScreen`. The last of the keys leaves. */
+export interface LabFrame {
+  readonly display: Display;
+  readonly headline: HeadlineProps;
+  readonly heading: Line;
+  readonly body: BodyProps;
+  readonly keys: readonly KeyHint[];
+}
+
+/** The headline, the heading and the footer. */
+const fixedRows = 3;
+
+/** Chooses the content of each part of the screen. Also tells the model how far the page can scroll. */
+export function labFrameOf(model: LabModel): LabFrame {
+  const { size, glyphs, ascii } = model;
+  const notice = model.notice === null ? [] : wrapWhole(safe(model.notice, ascii), widthOfPage(model));
+  const whole = Math.max(1, size.rows - fixedRows);
   model.prepareMotion();
   model.isPictureShown = false;
   const body = drawBody(model, whole);
@@ -42,9 +54,13 @@ export function labLines(model: LabModel, painter: Painter): readonly string[] {
     notice.length,
     ...notice.map((text) => indented([['caution', text]])),
   );
-  return [...top, ...shown, footer(model)]
-    .slice(0, rows)
-    .map((line) => paintLine(line, columns, model.glyphs.more, painter));
+  return {
+    display: { size, glyphs, ascii },
+    headline: headlineOf(model),
+    heading: headingLine(model),
+    body: { lines: shown, height: whole },
+    keys: listKeys(model),
+  };
 }
 
 function drawBody(model: LabModel, room: number): readonly Line[] {
@@ -58,19 +74,13 @@ export function shortenLabTitle({ front, engine }: Lab): string {
   return front.title.split(' - ')[0]! + (engine === null ? '' : ` (${engine})`);
 }
 
-function headLine({ player, chapter, at, position, glyphs, size, ascii }: LabModel): Line {
+function headlineOf({ player, chapter, at, position, glyphs, ascii }: LabModel): HeadlineProps {
   const question = `question ${at + 1} of ${player.chapters.length}`;
   const where = [
     ...(chapter.question === null ? [] : [question]),
     ...(position === null ? [] : [labelCoursePosition(position)]),
   ];
-  const name = safe(shortenLabTitle(player.lab), ascii);
-  return justify(
-    [' ', ['bold', name]],
-    [['dim', `${where.join(` ${glyphs.dot} `)} `]],
-    size.columns,
-    glyphs.more,
-  );
+  return { text: safe(shortenLabTitle(player.lab), ascii), position: where.join(` ${glyphs.dot} `) };
 }
 
 function headingLine(model: LabModel): Line {
@@ -90,15 +100,12 @@ function headingLine(model: LabModel): Line {
   return labelRule(model, left, [['dim', ` step ${screens.indexOf(page) + 1} of ${screens.length} `]]);
 }
 
-function footer(model: LabModel): Line {
-  const items = labKeys.flatMap((key): Line[] => {
+function listKeys(model: LabModel): readonly KeyHint[] {
+  return labKeys.flatMap((key) => {
     // If a row has several keys, the footer shows the one that works now.
     const name = key.keys.find((one) => keyFor(model, one) === key);
     if (key.footer === '' || name === undefined) return [];
-    const word = typeof key.footer === 'string' ? key.footer : key.footer(model);
-    return [[' ', ['bold', key.label?.(model) ?? (name === 'left' ? 'Left' : name)], ['dim', ` ${word} `]]];
+    const does = typeof key.footer === 'string' ? key.footer : key.footer(model);
+    return [{ name: key.label?.(model) ?? (name === 'left' ? 'Left' : name), does }];
   });
-  // The last key leaves, so it stays.
-  while (items.length > 2 && widthOfLine(items.flat()) > model.size.columns) items.splice(-2, 1);
-  return items.flat();
 }

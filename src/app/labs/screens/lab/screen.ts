@@ -1,21 +1,19 @@
+import { createElement } from 'react';
 import type { LabPlayer } from '../../player/lab-player.ts';
 import type { CoursePosition } from '../../course/standing.ts';
 import type { LabProgress } from '../../course/progress.ts';
 import { ScreenSource } from '../../../watch/app.ts';
-import type { Painter } from '../../../text/line.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../../../watch/on-terminal.ts';
-import { painterOf } from '../../../text/painter.ts';
 import { MotionTimer } from '../../../watch/motion-control.ts';
 import { PromptView } from '../task/prompt-view.ts';
-import type { CompleteLine } from '../task/prompt-model.ts';
 import { WhatIfModel } from '../task/what-if-model.ts';
-import { labLines, shortenLabTitle } from './frame.ts';
+import { labFrameOf, shortenLabTitle } from './frame.ts';
 import { keyFor } from './keys.ts';
+import { LabScreen } from './lab-screen.tsx';
 import { LabModel } from './model.ts';
 
 export interface LabIo extends ScreenIo {
   readonly position: CoursePosition | null;
-  readonly complete: CompleteLine;
   /** Writes and opens the page of the run so far. Returns a message for the reader. */
   openPage(predictions: readonly (number | null)[]): Promise<string>;
   /** Called with the reader's progress when the screen closes, also after an error. */
@@ -41,17 +39,16 @@ export async function openLabScreen(
     hasMotion: io.hasMotion === true,
   });
   try {
-    return await new LabScreen(model, player, io).show();
+    return await new LabScreenSource(model, player, io).show();
   } finally {
     io.onEnd(model.progress, model.predictions);
   }
 }
 
-class LabScreen extends ScreenSource {
+class LabScreenSource extends ScreenSource {
   readonly #io: LabIo;
   readonly #model: LabModel;
   readonly #terminal: OnTerminal<'leave' | 'go-on'>;
-  readonly #painter: Painter;
   readonly #frames: MotionTimer;
   readonly #player: LabPlayer;
   /** While it is open, it has the screen and the keys. */
@@ -67,9 +64,8 @@ class LabScreen extends ScreenSource {
       model.resize(size);
       this.#changed();
     });
-    this.#painter = painterOf(io.colour);
     this.#player = player;
-    this.#prompt = new PromptView(io, this.#terminal, (lines) => this.setLines(lines));
+    this.#prompt = new PromptView(io, this.#terminal, (screen) => this.setScreen(screen));
     this.#changed();
   }
 
@@ -126,6 +122,7 @@ class LabScreen extends ScreenSource {
 
   #changed(): void {
     if (this.#prompt.isOpen) this.#prompt.draw();
-    else this.#frames.draw(() => this.setLines(labLines(this.#model, this.#painter)));
+    else
+      this.#frames.draw(() => this.setScreen(createElement(LabScreen, { frame: labFrameOf(this.#model) })));
   }
 }

@@ -1,50 +1,50 @@
-import { fillLines } from '../../../../lib/fold.ts';
 import { commandLines } from '../lab/command-lines.ts';
 import { drawBar, indented, labelRule, prose } from '../lab/layout.ts';
 import { wrapWhole } from '../../../text/wrap-whole.ts';
-import {
-  clipStart,
-  justify,
-  paintLine,
-  safe,
-  widthOf,
-  widthOfLine,
-  type Line,
-  type Painter,
-  type Span,
-} from '../../../text/line.ts';
+import { safe, widthOf, type Line, type Span } from '../../../text/line.ts';
+import type { BodyProps } from '../../../watch/components/body.tsx';
+import type { HeadlineProps } from '../../../watch/components/headline.tsx';
+import type { PromptProps } from '../../../watch/components/prompt.tsx';
+import type { Display } from '../../../watch/components/screen.tsx';
+import type { KeyHint } from '../../../watch/key-hints.ts';
 import { motionSpeed } from '../../../watch/slow-motion.ts';
 import { drawPicture } from '../../../watch/picture/picture.ts';
 import type { PromptEntry, PromptModel } from './prompt-model.ts';
+
+/** The data of the components in `TaskScreen`. The last of the keys leaves. */
+export interface TaskFrame {
+  readonly display: Display;
+  readonly headline: HeadlineProps;
+  /** The goal of a task, and the rule below it. */
+  readonly goal: readonly Line[];
+  readonly body: BodyProps;
+  readonly prompt: PromptProps;
+  readonly keys: readonly KeyHint[];
+}
 
 /** The title, the rule below the head, the prompt and the footer. */
 const fixedRows = 4;
 const minRows = { picture: 9, output: 2 } as const;
 const goodRows = { picture: 11, output: 4 } as const;
 
-/** The lines of a screen with a prompt, formatted for the terminal. Also tells the model how far its entries can scroll. */
-export function promptLines(model: PromptModel, painter: Painter): readonly string[] {
-  const { size, glyphs, ascii } = model;
+/** Chooses the content of each part of the screen. Also tells the model how far its entries can scroll. */
+export function taskFrameOf(model: PromptModel): TaskFrame {
+  const { size, glyphs, ascii, editor, doing } = model;
   const free = Math.max(0, size.rows - fixedRows);
   const head = model.drawHead(
     Math.max(3, free - minRows.picture - minRows.output),
     free - goodRows.picture - goodRows.output,
   );
   const lines = head.lines.slice(0, Math.max(0, free - 1));
-  const all = [
-    justify(
-      [' ', ['bold', safe(head.title, ascii)]],
-      [['dim', `${head.position} `]],
-      size.columns,
-      glyphs.more,
-    ),
-    ...lines,
-    labelRule(model, head.left, [['dim', ` ${head.right} `]]),
-    ...drawBody(model, free - lines.length),
-    drawPrompt(model),
-    drawFooter(model),
-  ];
-  return all.slice(-size.rows).map((line) => paintLine(line, size.columns, glyphs.more, painter));
+  const height = free - lines.length;
+  return {
+    display: { size, glyphs, ascii },
+    headline: { text: safe(head.title, ascii), position: head.position },
+    goal: [...lines, labelRule(model, head.left, [['dim', ` ${head.right} `]])],
+    body: { lines: drawBody(model, height), height, candidates: editor.candidates },
+    prompt: { label: '>', text: editor.text, cursor: editor.cursor, doing },
+    keys: listKeys(model),
+  };
 }
 
 /** The picture and the newest entries, or only entries while the learner reads them. */
@@ -64,14 +64,14 @@ function drawBody(model: PromptModel, room: number): readonly Line[] {
   if (model.scroll !== null) {
     model.scroll = Math.min(model.scroll, scrollMax);
     const rule = labelRule(model, [], model.scroll < scrollMax ? [['dim', ' more below ']] : []);
-    return withCandidates(model, [...fillRows(all.slice(model.scroll), rows), rule].slice(0, room));
+    return [...fillRows(all.slice(model.scroll), rows), rule];
   }
   const more: Line = hidden > 0 ? [['dim', ` ${hidden} more: PageDown `]] : [];
-  return withCandidates(model, [
+  return [
     ...fillRows(drawCluster(model, pictureRows), pictureRows),
     ...(hasRule ? [labelRule(model, [], more)] : []),
     ...(hidden > 0 ? last.slice(0, outputRows) : [...fillRows([], outputRows), ...all].slice(all.length)),
-  ]);
+  ];
 }
 
 function fillRows(lines: readonly Line[], rows: number): readonly Line[] {
@@ -95,17 +95,6 @@ function drawCluster(model: PromptModel, rows: number): readonly Line[] {
       ),
     ];
   return drawPicture(now, { size: { columns: size.columns, rows }, ascii, before, moment, isLive: true });
-}
-
-/** The words that Tab has found cover the last rows. */
-function withCandidates({ candidates, size, ascii }: PromptModel, lines: readonly Line[]): readonly Line[] {
-  if (candidates.length === 0) return lines;
-  const words = candidates.map((word) => `${safe(word, ascii)} `);
-  const rows = fillLines(words, size.columns - 3, widthOf).slice(0, lines.length);
-  return [
-    ...lines.slice(0, lines.length - rows.length),
-    ...rows.map((row): Line => [['dim', `   ${row.join(' ')}`]]),
-  ];
 }
 
 /** Each key draws a frame, and an entry can be a whole page of help. */
@@ -140,38 +129,15 @@ function drawOutput({ size, ascii }: PromptModel, output: string): readonly Line
     .map((line) => [indent, line]);
 }
 
-function drawPrompt({ editor, doing, glyphs, size, ascii }: PromptModel): Line {
-  if (doing !== null && editor.text === '')
-    return indented([['dim', `${safe(doing, ascii)} ${glyphs.more}`]]);
-  const rest = safe(editor.text.slice(editor.beforeCursor.length), ascii);
-  const room = size.columns - 5 - Math.min(10, widthOf(rest));
-  return indented([
-    ['bold', '> '],
-    clipStart(safe(editor.beforeCursor, ascii), room, glyphs.more),
-    rest === '' ? glyphs.position : ['bold', glyphs.lane],
-    rest,
-  ]);
-}
-
-function drawFooter(model: PromptModel): Line {
-  const { next, doing, starting, editor, size, motion } = model;
+function listKeys(model: PromptModel): readonly KeyHint[] {
+  const { next, doing, starting, editor, motion } = model;
+  if (doing !== null && starting === null) return [{ name: 'Ctrl-C', does: 'stop' }];
   const idle = motion.isPlaying ? 'skip' : next?.label;
   const enter = editor.text === '' ? idle : 'run';
-  const keys: readonly (readonly [string, string])[] =
-    doing !== null && starting === null
-      ? [['Ctrl-C', 'stop']]
-      : [
-          ...(enter === undefined ? [] : [['Enter', enter] as const]),
-          motion.isPlaying ? ['- +', motionSpeed.label] : ['Tab', 'complete'],
-          ...(motion.hasFilm ? [['Ctrl-R', 'replay'] as const] : []),
-          ...model.listKeys(),
-        ];
-  const items = keys.map(([key, word]): Line => [
-    ' ',
-    ['bold', key],
-    ['dim', word === '' ? ' ' : ` ${word} `],
-  ]);
-  // The last key leaves, so it stays.
-  while (items.length > 2 && widthOfLine(items.flat()) > size.columns) items.splice(-2, 1);
-  return items.flat();
+  return [
+    ...(enter === undefined ? [] : [{ name: 'Enter', does: enter }]),
+    motion.isPlaying ? { name: '- +', does: motionSpeed.label } : { name: 'Tab', does: 'complete' },
+    ...(motion.hasFilm ? [{ name: 'Ctrl-R', does: 'replay' }] : []),
+    ...model.listKeys(),
+  ];
 }

@@ -17,20 +17,15 @@ import { joinPolls } from '../../../watch/observe/motion/seen-traffic.ts';
 import { MotionControl } from '../../../watch/motion-control.ts';
 import { motionSpeed, speedKeys } from '../../../watch/slow-motion.ts';
 import type { Size } from '../../../watch/scene.ts';
-import { LineEditor } from '../../../watch/line-editor.ts';
+import type { KeyHint } from '../../../watch/key-hints.ts';
+import type { ScreenIo } from '../../../watch/on-terminal.ts';
+import { LineEditor, type Completions } from '../../../watch/line-editor.ts';
 
 const observeEveryMs = 1000;
 const maxEntries = 200;
 
-/** Returns whole words, and the end of the line that they replace. `before` and `root` name the cluster. */
-export type CompleteLine = (
-  line: string,
-  before: readonly string[],
-  root?: string,
-) => Promise<readonly [readonly string[], string]>;
-
 export interface PromptHost {
-  readonly complete: CompleteLine;
+  readonly complete: ScreenIo['complete'];
   readonly hasMotion: boolean;
   size(): Size;
   onChange(): void;
@@ -72,8 +67,6 @@ export abstract class PromptModel {
   /** The observation directly after that command, and the one directly before it. Slow motion plays between them. */
   filmed: { readonly now: Observation; readonly before: Observation } | null = null;
   readonly motion: MotionControl;
-  /** The words that Tab has found, until the next key. */
-  candidates: readonly string[] = [];
   /** The first line of the entries that is shown in place of the picture; null while the picture is shown. */
   scroll: number | null = null;
   /** The polls since the last command began. Each has a part of the messages of its film. */
@@ -100,7 +93,7 @@ export abstract class PromptModel {
   abstract drawHead(room: number, easyRoom: number): PromptHead;
 
   /** The keys and words for the footer, each with its effect. The last one leaves. */
-  abstract listKeys(): readonly (readonly [string, string])[];
+  abstract listKeys(): readonly KeyHint[];
 
   /** Called for Ctrl-C and Esc when they have nothing else to end. */
   protected abstract escape(key: 'ctrl-c' | 'esc'): void;
@@ -161,7 +154,7 @@ export abstract class PromptModel {
 
   press(name: string): void {
     const { editor } = this;
-    this.candidates = [];
+    editor.candidates = [];
     const wasPlaying = this.motion.isPlaying;
     if (wasPlaying && editor.text === '' && speedKeys.includes(name)) return motionSpeed.press(name);
     this.motion.skip();
@@ -225,7 +218,7 @@ export abstract class PromptModel {
     if (key === 'ctrl-c' && this.doing !== null && this.starting === null) {
       this.#waiting = [];
       this.#sandbox.interrupt();
-    } else if (this.editor.text !== '') this.editor.clear();
+    } else if (this.editor.text !== '') this.editor.reset();
     else if (this.scroll === null) this.escape(key);
     else this.scroll = null;
   }
@@ -238,21 +231,19 @@ export abstract class PromptModel {
   }
 
   async #complete(): Promise<void> {
-    const line = this.editor.beforeCursor;
+    await this.editor.complete((line) => this.#findCompletions(line));
+    this.host.onChange();
+  }
+
+  /** The screen's own words, and the commands that the sandbox allows. */
+  async #findCompletions(line: string): Promise<Completions> {
     const { runDir } = this.#sandbox;
     const [found, typed] = await this.host.complete(line, ['-c', runDir?.cluster ?? ''], runDir?.root);
-    if (line !== this.editor.beforeCursor) return;
     const words = line.slice(0, line.length - typed.length).match(/\S+/g) ?? [];
     const own =
       words.length === 0 ? Object.keys(this.listWords()).filter((one) => one.startsWith(typed)) : [];
     const offered = found.map((one) => one.trimEnd()).filter((one) => this.#sandbox.offers([...words, one]));
-    const all = [...new Set([...own, ...offered])].toSorted();
-    const [first = typed] = all;
-    const differsAt = first.split('').findIndex((char, i) => all.some((one) => one[i] !== char));
-    const end = all.length === 1 && !/[=/]$/.test(first) ? ' ' : '';
-    this.editor.insert(first.slice(typed.length, differsAt < 0 ? undefined : differsAt) + end);
-    this.candidates = all.length > 1 ? all : [];
-    this.host.onChange();
+    return [[...own, ...offered], typed];
   }
 
   #enqueue(work: () => Promise<void>): void {

@@ -1,14 +1,12 @@
+import { createElement, type ReactElement } from 'react';
 import type { PromptEnding } from '../../aid.ts';
-import type { Painter } from '../../../text/line.ts';
 import { MotionTimer } from '../../../watch/motion-control.ts';
 import { sizeOf, type OnTerminal, type ScreenIo } from '../../../watch/on-terminal.ts';
-import { painterOf } from '../../../text/painter.ts';
-import { promptLines } from './frame.ts';
-import type { CompleteLine, PromptHost, PromptModel } from './prompt-model.ts';
+import { taskFrameOf } from './frame.ts';
+import type { PromptHost, PromptModel } from './prompt-model.ts';
+import { TaskScreen } from './task-screen.tsx';
 
-export interface PromptIo extends Omit<ScreenIo, 'called'> {
-  readonly complete: CompleteLine;
-}
+export type PromptIo = Omit<ScreenIo, 'called'>;
 
 type Terminal = Pick<OnTerminal<unknown>, 'carryOut' | 'fail'>;
 
@@ -16,16 +14,14 @@ type Terminal = Pick<OnTerminal<unknown>, 'carryOut' | 'fail'>;
 export class PromptView {
   readonly #io: PromptIo;
   readonly #terminal: Terminal;
-  readonly #setLines: (lines: readonly string[]) => void;
-  readonly #painter: Painter;
+  readonly #setScreen: (screen: ReactElement) => void;
   #open: { readonly model: PromptModel; readonly frames: MotionTimer } | null = null;
   #closing: Promise<unknown> = Promise.resolve();
 
-  constructor(io: PromptIo, terminal: Terminal, setLines: (lines: readonly string[]) => void) {
+  constructor(io: PromptIo, terminal: Terminal, setScreen: (screen: ReactElement) => void) {
     this.#io = io;
     this.#terminal = terminal;
-    this.#setLines = setLines;
-    this.#painter = painterOf(io.colour);
+    this.#setScreen = setScreen;
   }
 
   get isOpen(): boolean {
@@ -73,6 +69,6 @@ export class PromptView {
 
   draw(): void {
     const open = this.#open;
-    open?.frames.draw(() => this.#setLines(promptLines(open.model, this.#painter)));
+    open?.frames.draw(() => this.#setScreen(createElement(TaskScreen, { frame: taskFrameOf(open.model) })));
   }
 }

@@ -21,7 +21,7 @@ class TaskScreenSource extends ScreenSource {
   constructor(io: PromptIo) {
     super();
     this.#terminal = new OnTerminal({ ...io, called: '' }, this, () => this.#prompt.draw());
-    this.#prompt = new PromptView(io, this.#terminal, (lines) => this.setLines(lines));
+    this.#prompt = new PromptView(io, this.#terminal, (screen) => this.setScreen(screen));
   }
 
   paste(text: string): void {

@@ -7,6 +7,7 @@ import { answerPaints } from '../../exercises/talk.ts';
 import type { TaskWork } from '../../exercises/task-work.ts';
 import { answerWords, describeTaskLimits, taskWordsHelp } from '../../exercises/task.ts';
 import type { CommandLine } from '../../lab.ts';
+import type { KeyHint } from '../../../watch/key-hints.ts';
 import { stampContents } from '../../../watch/observe/observe-cluster.ts';
 import { drawGoal } from './goal.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';
@@ -68,8 +69,8 @@ export class TaskModel extends PromptModel {
     };
   }
 
-  listKeys(): readonly (readonly [string, string])[] {
-    return ['hint', 'undo', 'check', 'done', 'help', 'quit'].map((word) => [word, '']);
+  listKeys(): readonly KeyHint[] {
+    return ['hint', 'undo', 'check', 'done', 'help', 'quit'].map((name) => ({ name, does: '' }));
   }
 
   protected escape(key: 'ctrl-c' | 'esc'): void {

@@ -1,5 +1,6 @@
 import type { WhatIf } from '../../player/what-if.ts';
 import { safe } from '../../../text/line.ts';
+import type { KeyHint } from '../../../watch/key-hints.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';
 
 const help = [
@@ -34,12 +35,12 @@ export class WhatIfModel extends PromptModel {
     return { title: this.#title, position: '', lines: [], left: [left], right: 'a second cluster' };
   }
 
-  listKeys(): readonly (readonly [string, string])[] {
+  listKeys(): readonly KeyHint[] {
     return [
-      ['undo', ''],
-      ['again', ''],
-      ['help', ''],
-      ['Esc', 'back to the lab'],
+      { name: 'undo', does: '' },
+      { name: 'again', does: '' },
+      { name: 'help', does: '' },
+      { name: 'Esc', does: 'back to the lab' },
     ];
   }
 
