@@ -15,6 +15,7 @@ import { buildPage } from './build-page.ts';
 import { buildPlayground } from './build-playground.ts';
 import { buildChunks } from './chunks/build.ts';
 import { withDeferred } from './chunks/deferred.ts';
+import { withNarrowSigns } from './narrow-signs.ts';
 import { collectNotices } from './notices.ts';
 import { buildPrecompiled } from './precompiled/build.ts';
 import { observers, processes } from './precompiled/processes.ts';
@@ -97,7 +98,12 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
     buildPlayground(root),
     buildChunks(entryPoints, {
       ...options,
-      plugins: [withAsciiFlags, withDeferred(deferred), withCommonCore(core, [...commandLines, ...deferred])],
+      plugins: [
+        withAsciiFlags,
+        withNarrowSigns,
+        withDeferred(deferred),
+        withCommonCore(core, [...commandLines, ...deferred]),
+      ],
     }),
     ...processes.map((one) => buildPrecompiled(one, options)),
   ]);

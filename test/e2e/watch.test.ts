@@ -47,6 +47,20 @@ describe('watch, in a terminal', () => {
     expect(await own.ok('get', 'x')).toBe('one two\n');
   });
 
+  test('the prompt completes the nodes of the watched cluster, and has a history and a cursor', async () => {
+    const { terminal } = watch(await reused());
+    await terminal.shows(/x kill +h heal +: command +p partition/);
+    terminal.type(':isol\t');
+    await terminal.shows(' : replab isolate █');
+    terminal.type('n\t');
+    await terminal.shows(/^ +n1 +n2/);
+    terminal.type('\u0015get nokey\r');
+    await terminal.shows('there is no such key');
+    terminal.type(':\u001B[A\u001B[D\u001B[200~名\u001B[201~');
+    await terminal.shows('名');
+    expect(terminal.lines().at(-2)).toMatch(/^ : replab get noke名│y *$/);
+  });
+
   test('l starts a load and stops it, and x shows a failure on the dashboard', async () => {
     const own = await cluster('--nodes', '3');
     const { terminal } = watch(own);

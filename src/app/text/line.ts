@@ -13,11 +13,11 @@ export type Line = readonly Span[];
 export type Painter = Readonly<Record<Paint, (text: string) => string>>;
 
 /** Only ASCII and the signs of screens, each of which takes one cell. To measure a text costs far more than this test. */
-const narrow = /^[ -~─-▟■□▲►▼◄○●◆★✕≠…·→›‖]*$/;
+export const narrowSigns = /^[ -~─-▟■□▲►▼◄○●◆★✕≠…·→›‖]*$/;
 
 /** `countCells`, made fast for the texts of screens. */
 export function widthOf(text: string): number {
-  if (narrow.test(text)) return text.length;
+  if (narrowSigns.test(text)) return text.length;
   // Caches the widths of short texts, because a frame of fifty nodes has thousands of them, but few different ones.
   if (text.length > 12) return countCells(text);
   const known = signWidths.get(text);
@@ -65,13 +65,15 @@ function maxUnits(width: number): number {
 function piecesOf(text: string): readonly string[] {
   return text.split(/(\\u\{[\da-f]+\}|\\[nrt])/).flatMap((part, i) => {
     if (i % 2 === 1) return [part];
-    return narrow.test(part) ? part.split('') : Array.from(segmenter.segment(part), ({ segment }) => segment);
+    return narrowSigns.test(part)
+      ? part.split('')
+      : Array.from(segmenter.segment(part), ({ segment }) => segment);
   });
 }
 
 /** One element for each cell of a text. The further cells of a wide character are empty. */
 export function splitCells(text: string): readonly string[] {
-  if (narrow.test(text)) return text.split('');
+  if (narrowSigns.test(text)) return text.split('');
   return [...segmenter.segment(text)].flatMap(({ segment }) =>
     Array.from({ length: widthOf(segment) }, (_, i) => (i === 0 ? segment : '')),
   );

@@ -59,7 +59,13 @@ export function keyNames(input: string, key: InkKey): readonly string[] {
   if (key.ctrl) return [`ctrl-${input}`];
   // A letter with Alt has no meaning here.
   if (key.meta) return [];
-  return [...input].map((char) => characterNames[char] ?? char);
+  return [...input].map((char) => characterNames[char] ?? nameCharacter(char));
+}
+
+/** Ink recognizes a key such as Ctrl-U only if it arrives alone. */
+function nameCharacter(char: string): string {
+  const code = char.codePointAt(0)!;
+  return code >= 1 && code <= 26 ? `ctrl-${String.fromCodePoint(code + 96)}` : char;
 }
 
 const characterNames: Readonly<Record<string, string>> = {

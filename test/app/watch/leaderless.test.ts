@@ -58,7 +58,7 @@ describe('a cluster without a leader', () => {
     })),
     placeOn(ids),
   );
-  const model = (): ScreenModel => {
+  const model = (): RenderedModel => {
     const size = { columns: 80, rows: 24 };
     const shown = { view: 'overview', ascii: false, called: 'replab' } as const;
     const screen = new RenderedModel({

@@ -25,14 +25,14 @@ test('a suggested line keeps a key with a line break, also after an edit', () =>
 
 test('`:` has a cursor, and a history that each prompt enters at its end', () => {
   const model = told([healthy(3, 10, 1000)]);
-  press(model, ...':heal', 'enter', ...':diff', 'enter', ...'/n2', 'enter');
+  press(model, ...':heal'.split(''), 'enter', ...':diff'.split(''), 'enter', ...'/n2'.split(''), 'enter');
   expect(press(model, ':', 'up', 'up')).toBe(' : replab heal█');
   expect(press(model, 'esc', ':', 'up', 'left', 'left')).toBe(' : replab di│ff');
 });
 
 test('Tab adds what the candidates share, and lists them until the next key', async () => {
   const model = told([healthy(3, 10, 1000)]);
-  press(model, ...':kill', 'space');
+  press(model, ...':kill'.split(''), 'space');
   expect(model.press('tab')).toEqual({ kind: 'complete' });
   await model.editors.command.complete(() => Promise.resolve([['n2', 'n1'], '']));
   expect(model.rows().slice(-3, -1)).toEqual(['   n1  n2', ' : replab kill n█']);

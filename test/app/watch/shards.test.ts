@@ -36,5 +36,5 @@ test('the key m offers the shard that has no leader, and does not replace a heal
 
   const model = told([sharded({ n2: { role: 'follower' } })]);
   expect(model.press('m')).toBeNull();
-  expect(model.state.input).toMatchObject({ kind: 'command', text: 'promote n1 --shard 1' });
+  expect(model.state.input).toMatchObject({ kind: 'command', suggestion: 'promote n1 --shard 1' });
 });

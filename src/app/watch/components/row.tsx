@@ -75,7 +75,9 @@ const PaintedRow = memo(({ text }: { readonly text: string }) => <Text>{text || 
 /** The texts in a tree of elements, in their order, with control characters escaped. */
 function listTexts(tree: ReactNode): Line {
   return Children.toArray(tree).flatMap((child) =>
-    isValidElement<Parent>(child) ? listTexts(child.props.children) : [guardSpan(`${child as string}`)],
+    isValidElement<Parent>(child)
+      ? listTexts(child.props.children)
+      : [guardSpan(String(child as string | number))],
   );
 }
 
