@@ -1,3 +1,4 @@
+import { quoteWord } from '../../lib/shell-words.ts';
 import { defaultEngine } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { findLastCommand } from './observe/observation.ts';
@@ -18,13 +19,8 @@ function nameClient(node: NodeId): string {
   return node === 'n0' ? 'zoe' : pickWord(clients, Number(node.slice(1)) - 1);
 }
 
-/** Quotes for `splitTypedWords`, which knows no backslash. */
-function quoteTyped(word: string): string {
-  return /^[^\s'"]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;
-}
-
 function openLine(state: ViewState, words: readonly string[]): Pressed {
-  const suggestion = words.map(quoteTyped).join(' ');
+  const suggestion = words.map(quoteWord).join(' ');
   return { state: { ...state, input: { kind: 'command', suggestion, at: state.selected } } };
 }
 

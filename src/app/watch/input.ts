@@ -4,8 +4,8 @@ import type { LineEditor } from './line-editor.ts';
 import { findKeys } from './replay/keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, visibleNodes } from './selection.ts';
-import { splitTypedWords } from './typed-words.ts';
 import type { Pressed, ViewState } from './view-state.ts';
+import { readCommandLine } from '../cli/read-line.ts';
 import { respellNames } from '../commands/line-names.ts';
 
 /** Commands and filters each have their own history. */
@@ -82,19 +82,12 @@ function withFilter(state: ViewState, filter: string): ViewState {
 function submitted(scene: Scene, text: string, at: string | undefined): Pressed {
   const { state } = scene;
   const after: ViewState = { ...state, input: { kind: 'keys' } };
-  const words = splitTypedWords(text);
-  if (words === null)
-    return { state: { ...after, said: { level: 'bad', command: text, text: 'a quote is not closed' } } };
-  const line = withoutHabits(words);
+  const read = readCommandLine(text);
+  if ('why' in read) return { state: { ...after, said: { level: 'bad', command: text, text: read.why } } };
+  const line = respellNames(read.words);
   if (line.length === 0) return { state: after };
   if (line.length === 1 && line[0] === 'help') return findKey(scene, '?')!.press({ ...scene, state: after });
   return runAtNode(after, line, at);
-}
-
-/** Removes `npx replab` from the start, which users type out of habit or paste. */
-function withoutHabits(words: readonly string[]): readonly string[] {
-  const line = words[0] === 'npx' ? words.slice(1) : words;
-  return respellNames(line[0] === 'replab' ? line.slice(1) : line);
 }
 
 const far = 1_000_000;

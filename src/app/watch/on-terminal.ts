@@ -2,28 +2,9 @@ import { render, type Instance } from 'ink';
 import { createElement } from 'react';
 import { App, type ScreenSource } from './app.ts';
 import { setColour } from './components/screen.tsx';
-import type { Completions } from './line-editor.ts';
+import type { ScreenIo } from '../cli/screen-io.ts';
 import type { Size } from './scene.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-
-export interface ScreenIo {
-  readonly stdin: NodeJS.ReadStream;
-  readonly stdout: NodeJS.WriteStream;
-  readonly colour: boolean;
-  /** Messages move by themselves. */
-  readonly hasMotion?: boolean;
-  /** The beginning of a command line where the user types it: `replab`, `npx replab`. */
-  readonly called: string;
-  /** Closes the screen when it aborts. */
-  readonly signal: AbortSignal;
-  /** Called with a function that gives the terminal back, so that a message can be printed before the process ends. */
-  onOpen(close: () => void): void;
-  /**
-   * Completes a line at a prompt: returns whole words, and the part of the line that they replace. `before` has the options
-   * that name the prompt's cluster, and `root` is its state directory if that is not the user's own.
-   */
-  complete(line: string, before: readonly string[], root?: string): Promise<Completions>;
-}
 
 /** Shows a `ScreenSource` on the whole terminal, until `end`, `fail` or the signal closes it. */
 export class OnTerminal<T> {

@@ -3,7 +3,7 @@ import type { ViewName } from '../text/view-names.ts';
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
 import { ScreenModel } from './model.ts';
-import type { ScreenIo } from './on-terminal.ts';
+import type { ScreenIo } from '../cli/screen-io.ts';
 import { Player } from './replay/player.ts';
 import type { Size } from './scene.ts';
 import { renderFrame } from './watch-screen.tsx';

@@ -9,10 +9,12 @@ import { chooseLoadCommand } from './client-keys.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
-import { OnTerminal, type ScreenIo, sizeOf } from './on-terminal.ts';
+import { OnTerminal, sizeOf } from './on-terminal.ts';
+import type { ScreenIo } from '../cli/screen-io.ts';
 import { Renderer } from './renderer.ts';
 import type { KeyEffect } from './view-state.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
 import { plain } from '../../lib/style.ts';
 import { formatEventNumber } from '../text/event-number.ts';
 
@@ -253,10 +255,5 @@ export function formatCommandLine(called: string, words: readonly string[], clus
   const isNamed = options.some((word) => /^(-c|--cluster(=|$))/.test(word));
   // `-c` comes first, because after the words it could belong to an inner command line, such as that of `expect-exit`.
   const named = cluster === null || isNamed ? [] : ['-c', cluster];
-  return [called, ...[...named, ...words].map(quoted)].join(' ');
-}
-
-/** Quotes a word for a shell if necessary. */
-function quoted(word: string): string {
-  return /^[\w./:,@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  return [called, ...[...named, ...words].map(quoteWord)].join(' ');
 }

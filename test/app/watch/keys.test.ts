@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { viewNames } from '../../../src/app/text/view-names.ts';
 import { keyNames } from '../../../src/app/watch/app.ts';
-import { splitTypedWords } from '../../../src/app/watch/typed-words.ts';
 import { formatCommandLine } from '../../../src/app/watch/screen.ts';
 import { keyBindings, lastKeys } from '../../../src/app/watch/keys.ts';
 import { keyLabel } from '../../../src/app/watch/views/help.ts';
@@ -157,13 +156,14 @@ describe('typing', () => {
   });
 
   test.for([
-    ['', []],
-    ['  a  b ', ['a', 'b']],
-    [`a'b c'"d e"`, ['ab cd e']],
-    [`''`, ['']],
-    ['a "b', null],
-  ] as const)('%s', ([text, words]) => {
-    expect(splitTypedWords(text)).toEqual(words);
+    [String.raw`put x "say \"hi\""`, 'say "hi"'],
+    [String.raw`put x 'it'\''s'`, "it's"],
+    ['npx replab put x 1 # note', '1'],
+  ] as const)('reads %s as a shell does', ([text, value]) => {
+    const model = told([healthy(3, 10, 1000)]);
+    model.press(':');
+    model.paste(text);
+    expect(model.press('enter')).toEqual({ kind: 'run', words: ['put', 'x', value] });
   });
 
   test('pasted text is only text', () => {

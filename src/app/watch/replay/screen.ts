@@ -1,5 +1,6 @@
 import type { WatchedRun } from '../watched.ts';
-import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
+import { OnTerminal, sizeOf } from '../on-terminal.ts';
+import type { ScreenIo } from '../../cli/screen-io.ts';
 import { Renderer } from '../renderer.ts';
 import type { KeyEffect } from '../view-state.ts';
 import { Player } from './player.ts';

@@ -18,7 +18,7 @@ import { MotionControl } from '../../../watch/motion-control.ts';
 import { motionSpeed, speedKeys } from '../../../watch/slow-motion.ts';
 import type { Size } from '../../../watch/scene.ts';
 import type { KeyHint } from '../../../watch/key-hints.ts';
-import type { ScreenIo } from '../../../watch/on-terminal.ts';
+import type { ScreenIo } from '../../../cli/screen-io.ts';
 import { LineEditor, type Completions } from '../../../watch/line-editor.ts';
 
 const observeEveryMs = 1000;

@@ -1,7 +1,8 @@
 import { createElement, type ReactElement } from 'react';
 import type { PromptEnding } from '../../aid.ts';
 import { MotionTimer } from '../../../watch/motion-control.ts';
-import { sizeOf, type OnTerminal, type ScreenIo } from '../../../watch/on-terminal.ts';
+import { sizeOf, type OnTerminal } from '../../../watch/on-terminal.ts';
+import type { ScreenIo } from '../../../cli/screen-io.ts';
 import { taskFrameOf } from './frame.ts';
 import type { PromptHost, PromptModel } from './prompt-model.ts';
 import { TaskScreen } from './task-screen.tsx';
