@@ -7,6 +7,8 @@ export interface ScreenIo {
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   readonly colour: boolean;
+  /** Messages move by themselves, unless the user has set `REPLAB_MOTION=off`. */
+  readonly hasMotion: boolean;
   /** The beginning of a command line where the user types it: `replab`, `npx replab`. */
   readonly called: string;
   /** Closes the screen when it aborts. */
@@ -39,6 +41,7 @@ export function prepareScreen(context: Context): ScreenIo {
     stdin,
     stdout,
     colour: wantsColour(stdout, env),
+    hasMotion: !/^(?:off|0|no|false)$/i.test(env['REPLAB_MOTION'] ?? ''),
     called: output.calledAs?.() ?? 'replab',
     signal: context.signal,
     onOpen: onScreenOpen,

@@ -52,6 +52,5 @@ async function showTasks(
 ): ReturnType<TaskScreen> {
   const io = prepareScreen(context);
   const { openTaskScreen } = await import('./screens/task/screen.ts');
-  const { wantsMotion } = await import('../watch/slow-motion.ts');
-  return await openTaskScreen(works, around, { ...io, hasMotion: wantsMotion(process.env) });
+  return await openTaskScreen(works, around, io);
 }

@@ -35,7 +35,7 @@ export async function showScreen(screen: WatchedCluster, io: ScreenIo): Promise<
     size: sizeOf(io.stdout),
     nowMs: performance.now(),
     // A user who asks for few frames wants a calm screen.
-    hasMotion: io.hasMotion === true && options.everyMs <= 500,
+    hasMotion: io.hasMotion && options.everyMs <= 500,
   });
   return await new Screen(screen, io, model, snapshot).show();
 }

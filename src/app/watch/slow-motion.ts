@@ -23,11 +23,6 @@ const beatMs = 1500;
 /** More happenings than these would keep a reader waiting for too long. Those of one beat count as one. */
 export const maxHappenings = 24;
 
-/** `REPLAB_MOTION=off` lets nothing move by itself. */
-export function wantsMotion(env: NodeJS.ProcessEnv): boolean {
-  return !/^(?:off|0|no|false)$/i.test(env['REPLAB_MOTION'] ?? '');
-}
-
 const speeds = [0.5, 1, 2, 4] as const;
 
 /** The keys that change the speed. `=` shares its key with `+`. */

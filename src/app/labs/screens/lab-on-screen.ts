@@ -16,7 +16,6 @@ import { findCoursePosition, findDoneLabs, type CoursePosition } from '../course
 import { noProgress, readProgress, saveProgress, type LabProgress } from '../course/progress.ts';
 import { saidWithBusy } from '../run/step-output.ts';
 import { exitOf } from '../verdict.ts';
-import { wantsMotion } from '../../watch/slow-motion.ts';
 
 /** How a lab on a screen has ended. */
 export interface LabShown {
@@ -49,7 +48,6 @@ export async function runLabOnScreen(
   try {
     const ending = await openLabScreen(player, progress, {
       ...io,
-      hasMotion: wantsMotion(process.env),
       called: aid.calledElsewhere,
       position,
       openPage: async (chosen) => (pageNote = await openPageOfPlayer(player, chosen, context)),

@@ -38,8 +38,7 @@ async function openScreen(watched: Watched, context: Context): Promise<void> {
   }
 
   const { showScreen } = await import('../screen.ts');
-  const { wantsMotion } = await import('../slow-motion.ts');
-  const why = await showScreen(watched, { ...io, hasMotion: wantsMotion(process.env) });
+  const why = await showScreen(watched, io);
   const { output } = context.terminal;
   if (!output.quiet) output.err(`${output.style.dim(withCommand(why, io.called))}\n`);
 }

@@ -37,7 +37,7 @@ export async function openLabScreen(
     ascii: false,
     called: io.called,
     size: sizeOf(io.stdout),
-    hasMotion: io.hasMotion === true,
+    hasMotion: io.hasMotion,
   });
   try {
     return await new LabScreenSource(model, player, io).show();

@@ -31,7 +31,7 @@ export class PromptView {
 
   /** Replaces the open prompt, and starts the cluster of the new one. */
   open(makeModel: (host: PromptHost) => PromptModel, onEnd: (ending: PromptEnding) => void): void {
-    const { complete, hasMotion = false, stdout } = this.#io;
+    const { complete, hasMotion, stdout } = this.#io;
     void this.close();
     const model: PromptModel = makeModel({
       complete,
