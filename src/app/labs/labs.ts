@@ -60,7 +60,7 @@ import {
 } from './output/skipped.ts';
 import { markLabDone } from './course/progress.ts';
 import { reportStanding, tellLabFinished, tellLabLeft } from './course/standing-text.ts';
-import { askAndCompare } from './player/ask-and-compare.ts';
+import { askAndCompare } from './questions/ask-and-compare.ts';
 import { stepLab } from './player/step-lab.ts';
 import { saidWithBusy } from './run/step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './output/tap.ts';

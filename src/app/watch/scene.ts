@@ -7,7 +7,7 @@ import type { Observation } from './observe/observation.ts';
 import type { TimelineMark } from './event-marks.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
-import type { LineEditor } from './line-editor.ts';
+import type { LineEditor } from './keys/line-editor.ts';
 import type { PlaybackState } from './replay/playback.ts';
 import type { ViewState } from './view-state.ts';
 import type { ClientKind } from '../../cluster/client/client-rules.ts';

@@ -5,7 +5,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { LiveObserver } from './observe/live-observer.ts';
 import { isUnchanged } from './observe/motion/compare-snapshots.ts';
 import { followCaption } from './caption.ts';
-import { chooseLoadCommand } from './client-keys.ts';
+import { chooseLoadCommand } from './keys/client-keys.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';

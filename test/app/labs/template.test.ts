@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { plain } from '../../../src/lib/style.ts';
 import { digestLab, writeHandout } from '../../../src/app/labs/exercises/handout.ts';
-import { judgePrediction, listQuestions } from '../../../src/app/labs/exercises/questions.ts';
+import { judgePrediction, listQuestions } from '../../../src/app/labs/questions/questions.ts';
 import type { Lab } from '../../../src/app/labs/lab.ts';
 import { readLab } from '../../../src/app/labs/parse/read-lab.ts';
 import { describeLab } from '../../../src/app/labs/output/show.ts';

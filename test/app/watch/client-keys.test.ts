@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chooseLoadCommand } from '../../../src/app/watch/client-keys.ts';
+import { chooseLoadCommand } from '../../../src/app/watch/keys/client-keys.ts';
 import { frameOf } from '../../../src/app/watch/frame.ts';
 import { renderFrame } from '../../../src/app/watch/watch-screen.tsx';
 import { kindOf } from '../../support/kinds.ts';

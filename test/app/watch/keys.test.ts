@@ -3,7 +3,7 @@ import { commandNames, commands } from '../../../src/app/main/commands.ts';
 import { viewNames } from '../../../src/app/text/view-names.ts';
 import { keyNames } from '../../../src/app/watch/app.ts';
 import { formatCommandLine } from '../../../src/app/watch/screen.ts';
-import { keyBindings, lastKeys } from '../../../src/app/watch/keys.ts';
+import { keyBindings, lastKeys } from '../../../src/app/watch/keys/bindings.ts';
 import { keyLabel } from '../../../src/app/watch/views/help.ts';
 import { healthy, noLeader, told, twoLeaders, type RenderedModel } from './story.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LineEditor } from '../../../src/app/watch/line-editor.ts';
+import { LineEditor } from '../../../src/app/watch/keys/line-editor.ts';
 import { healthy, told, type RenderedModel } from './story.ts';
 
 function press(model: RenderedModel, ...keys: readonly string[]): string {

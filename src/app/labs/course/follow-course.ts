@@ -6,7 +6,7 @@ import type { LabAid } from '../aid.ts';
 import type { LabAsked } from '../asked.ts';
 import { openEach, openLab } from '../catalogue.ts';
 import { requireLabOn } from '../choose-engines.ts';
-import { listQuestions } from '../exercises/questions.ts';
+import { listQuestions } from '../questions/questions.ts';
 import { blocksOf } from '../lab.ts';
 import { openLabTasks, runLabAction } from '../labs.ts';
 import { runLabOnScreen, type LabShown } from '../screens/lab-on-screen.ts';

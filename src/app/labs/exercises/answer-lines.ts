@@ -2,7 +2,7 @@ import { count } from '../../../lib/text.ts';
 import { readCommandLine } from '../../cli/read-line.ts';
 import type { CommandLine } from '../lab.ts';
 import type { TaskLimits } from './task.ts';
-import { respellNames } from '../../commands/line-names.ts';
+import { respellNames } from '../../commands/respell-names.ts';
 import { findSpelled, respellWords } from '../../../lib/spelling.ts';
 import { withPasted } from '../../../lib/pasted.ts';
 

@@ -12,7 +12,7 @@ import { makePrintable, readAnswerFile, type AnswerFile } from './answer-file.ts
 import { describeGrades, type GradedAnswer, type GradedFile } from './grade-table.ts';
 import { isDigestOf } from './handout.ts';
 import { judgeTask } from './judge-task.ts';
-import { findRightAnswers, judgePrediction, listQuestions } from './questions.ts';
+import { findRightAnswers, judgePrediction, listQuestions } from '../questions/questions.ts';
 import { listGradedTasks, type JudgedAnswer, type LabTask } from './task.ts';
 
 interface GradingOptions {

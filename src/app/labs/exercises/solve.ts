@@ -28,7 +28,7 @@ import {
   type AnswerFile,
 } from './answer-file.ts';
 import { digestLab, isDigestOf } from './handout.ts';
-import { askQuestions, listQuestions } from './questions.ts';
+import { askQuestions, listQuestions } from '../questions/questions.ts';
 import { answerPaints, Talk, type Talking } from './talk.ts';
 import { answerWords, listGradedTasks } from './task.ts';
 import { TaskSession } from './task-session.ts';

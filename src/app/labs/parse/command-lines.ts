@@ -4,7 +4,7 @@ import { readCommandLine, type LineMistake, type TypedCommand } from '../../cli/
 import type { CommandLine, MarkFlaw } from '../lab.ts';
 import type { MistakeList } from './mistake.ts';
 import { findMarkFlaw, readComments } from './step-marks.ts';
-import { respellNames } from '../../commands/line-names.ts';
+import { respellNames } from '../../commands/respell-names.ts';
 
 /** Lines that the author of a shell script writes out of habit, and what a lab has instead. */
 const shellHabits: readonly (readonly [line: RegExp, advice: string])[] = [

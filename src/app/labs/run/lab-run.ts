@@ -41,7 +41,7 @@ import { findKind } from '../../../engines/engines.ts';
 import { resolveOptionPath } from '../../commands/shared/mode-options.ts';
 import { readCommandLine } from '../../cli/read-line.ts';
 import { lineRefusal } from '../parse/line-refusal.ts';
-import { respellNames } from '../../commands/line-names.ts';
+import { respellNames } from '../../commands/respell-names.ts';
 import { readEvent, type StoredEvent } from '../../../model/event.ts';
 import { isNamed } from '../../../replication/events/event.ts';
 import type { TrafficReader } from '../../watch/observe/motion/seen-traffic.ts';

@@ -1,7 +1,7 @@
 import { Text } from 'ink';
 import { Fragment, type ReactElement } from 'react';
 import type { Line } from '../../text/line.ts';
-import { describeKey, fitKeys, widthOfKeys, type KeyHint } from '../key-hints.ts';
+import { describeKey, fitKeys, widthOfKeys, type KeyHint } from '../keys/key-hints.ts';
 import { drawSpans, Row } from './row.tsx';
 import { useDisplay } from './screen.tsx';
 

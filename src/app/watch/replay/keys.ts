@@ -1,4 +1,4 @@
-import { keyBindings, keysFor, lastKeys, type Key } from '../keys.ts';
+import { keyBindings, keysFor, lastKeys, type Key } from '../keys/bindings.ts';
 import type { Scene } from '../scene.ts';
 import type { PlaybackMove } from './playback.ts';
 

@@ -1,7 +1,7 @@
 import { fold } from '../../../lib/fold.ts';
 import { screenColumnsOf } from '../../text/replica-columns.ts';
 import { listHiddenFindings } from '../headline.ts';
-import { keyGroups } from '../keys.ts';
+import { keyGroups } from '../keys/bindings.ts';
 import { safe, type Line } from '../../text/line.ts';
 import { findKeys } from '../replay/keys.ts';
 import type { Scene } from '../scene.ts';

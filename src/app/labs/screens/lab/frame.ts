@@ -6,7 +6,7 @@ import { safe, type Line } from '../../../text/line.ts';
 import type { BodyProps } from '../../../watch/components/body.tsx';
 import type { HeadlineProps } from '../../../watch/components/headline.tsx';
 import type { Display } from '../../../watch/components/screen.tsx';
-import type { KeyHint } from '../../../watch/key-hints.ts';
+import type { KeyHint } from '../../../watch/keys/key-hints.ts';
 import { keyFor, labKeys } from './keys.ts';
 import { indented, widthOfPage, labelRule } from './layout.ts';
 import type { LabModel } from './model.ts';

@@ -6,7 +6,7 @@ import type { BodyProps } from '../../../watch/components/body.tsx';
 import type { HeadlineProps } from '../../../watch/components/headline.tsx';
 import type { PromptProps } from '../../../watch/components/prompt.tsx';
 import type { Display } from '../../../watch/components/screen.tsx';
-import type { KeyHint } from '../../../watch/key-hints.ts';
+import type { KeyHint } from '../../../watch/keys/key-hints.ts';
 import { motionSpeed } from '../../../watch/slow-motion.ts';
 import { drawPicture } from '../../../watch/picture/picture.ts';
 import type { PromptEntry, PromptModel } from './prompt-model.ts';

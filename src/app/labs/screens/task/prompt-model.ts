@@ -17,9 +17,9 @@ import { joinPolls } from '../../../watch/observe/motion/seen-traffic.ts';
 import { MotionControl } from '../../../watch/motion-control.ts';
 import { motionSpeed, speedKeys } from '../../../watch/slow-motion.ts';
 import type { Size } from '../../../watch/scene.ts';
-import type { KeyHint } from '../../../watch/key-hints.ts';
+import type { KeyHint } from '../../../watch/keys/key-hints.ts';
 import type { ScreenIo } from '../../../cli/screen-io.ts';
-import { LineEditor, type Completions } from '../../../watch/line-editor.ts';
+import { LineEditor, type Completions } from '../../../watch/keys/line-editor.ts';
 
 const observeEveryMs = 1000;
 const maxEntries = 200;

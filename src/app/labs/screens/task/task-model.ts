@@ -7,7 +7,7 @@ import { answerPaints } from '../../exercises/talk.ts';
 import type { TaskWork } from '../../exercises/task-work.ts';
 import { answerWords, describeTaskLimits, taskWordsHelp } from '../../exercises/task.ts';
 import type { CommandLine } from '../../lab.ts';
-import type { KeyHint } from '../../../watch/key-hints.ts';
+import type { KeyHint } from '../../../watch/keys/key-hints.ts';
 import { stampContents } from '../../../watch/observe/observe-cluster.ts';
 import { drawGoal } from './goal.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';

@@ -1,6 +1,6 @@
 import type { WhatIf } from '../../player/what-if.ts';
 import { safe } from '../../../text/line.ts';
-import type { KeyHint } from '../../../watch/key-hints.ts';
+import type { KeyHint } from '../../../watch/keys/key-hints.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';
 
 const help = [

@@ -1,11 +1,11 @@
-import { listShardsWithoutLeader } from '../../model/shard-view.ts';
-import { viewNames, type ViewName } from '../text/view-names.ts';
+import { listShardsWithoutLeader } from '../../../model/shard-view.ts';
+import { viewNames, type ViewName } from '../../text/view-names.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
-import { hasSteadyWrites } from './history.ts';
-import type { Scene } from './scene.ts';
-import { isMapDashboard, isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
-import type { Pressed, ViewState } from './view-state.ts';
-import type { ModeDescriptor } from '../../replication/mode.ts';
+import { hasSteadyWrites } from '../history.ts';
+import type { Scene } from '../scene.ts';
+import { isMapDashboard, isSelectionHidden, selectedView, visibleNodes } from '../selection.ts';
+import type { Pressed, ViewState } from '../view-state.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 
 /** A key, or several keys with the same effect. The footer, the help and the handling of keys use these rows. */
 export interface Key {

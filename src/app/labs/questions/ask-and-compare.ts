@@ -2,7 +2,7 @@ import type { StreamItem } from '../../cli/command.ts';
 import { pushed } from '../../commands/shared/streams.ts';
 import type { LabAid } from '../aid.ts';
 import { answerLetters } from '../exercises/answer-file.ts';
-import { askLetter } from '../exercises/questions.ts';
+import { askLetter } from './questions.ts';
 import { Talk, type Talking } from '../exercises/talk.ts';
 import { blocksOf, chaptersOf, engineOfLab, hintsOf, type Block, type Lab, type Question } from '../lab.ts';
 import { sumText } from '../output/report-text.ts';

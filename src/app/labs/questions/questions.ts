@@ -16,9 +16,9 @@ import { saidWithBusy } from '../run/step-output.ts';
 import { plainCommandText, readPlainAnswer } from '../player/plain-command.ts';
 import { blankOut } from '../parse/placeholders.ts';
 import { headingPage } from '../output/show.ts';
-import { answerLetters, type AnswerFile } from './answer-file.ts';
-import type { Talk, Talking } from './talk.ts';
-import type { JudgedAnswer } from './task.ts';
+import { answerLetters, type AnswerFile } from '../exercises/answer-file.ts';
+import type { Talk, Talking } from '../exercises/talk.ts';
+import type { JudgedAnswer } from '../exercises/task.ts';
 
 export function listQuestions(lab: Lab): readonly Question[] {
   return chaptersOf(lab).flatMap(({ question }) => (question === null ? [] : [question]));

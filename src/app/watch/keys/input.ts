@@ -1,12 +1,12 @@
 import { runAtNode } from './client-keys.ts';
-import type { Key } from './keys.ts';
+import type { Key } from './bindings.ts';
 import type { LineEditor } from './line-editor.ts';
-import { findKeys } from './replay/keys.ts';
-import type { Scene } from './scene.ts';
-import { isSelectionHidden, visibleNodes } from './selection.ts';
-import type { Pressed, ViewState } from './view-state.ts';
-import { readCommandLine } from '../cli/read-line.ts';
-import { respellNames } from '../commands/line-names.ts';
+import { findKeys } from '../replay/keys.ts';
+import type { Scene } from '../scene.ts';
+import { isSelectionHidden, visibleNodes } from '../selection.ts';
+import type { Pressed, ViewState } from '../view-state.ts';
+import { readCommandLine } from '../../cli/read-line.ts';
+import { respellNames } from '../../commands/respell-names.ts';
 
 /** Commands and filters each have their own history. */
 export type Editors = Readonly<Record<'command' | 'filter', LineEditor>>;

@@ -1,9 +1,9 @@
-import { quoteWord } from '../../lib/shell-words.ts';
-import { defaultEngine } from '../../model/spec.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import { findLastCommand } from './observe/observation.ts';
-import type { Scene } from './scene.ts';
-import type { Pressed, ViewState } from './view-state.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { defaultEngine } from '../../../model/spec.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { findLastCommand } from '../observe/observation.ts';
+import type { Scene } from '../scene.ts';
+import type { Pressed, ViewState } from '../view-state.ts';
 
 const clients = ['alice', 'bob', 'carol', 'dave', 'erin', 'frank', 'grace', 'heidi', 'ivan', 'judy'];
 const values = ['Oslo', 'Lima', 'Rome', 'Cairo', 'Delhi', 'Quito', 'Tokyo', 'Accra', 'Paris', 'Perth'];

@@ -2,7 +2,7 @@
  * A footer has more keys than a narrow terminal has room for. Keys give way from the end, and the essential ones last.
  * Of `w write`, `l load` and the essential `x kill`, 17 columns keep `w write  x kill`.
  */
-import { widthOf } from '../text/line.ts';
+import { widthOf } from '../../text/line.ts';
 
 /** A key in the footer. `does` is empty for a word that the user types. */
 export interface KeyHint {
