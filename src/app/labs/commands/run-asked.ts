@@ -4,7 +4,7 @@ import { isLabFolder } from '../catalogue.ts';
 import { labAid } from '../lab-aid.ts';
 import { runLabAction } from '../labs.ts';
 
-/** Chooses how `lab` and `smoke` run: on screens for a reader at a terminal, and otherwise in lines, as in CI. */
+/** Chooses how `lab` runs: on screens for a reader at a terminal, and otherwise in lines, as in CI. */
 export async function runAsked(asked: LabAsked, context: Context): Promise<CommandResult> {
   const aid = labAid(context);
   const wantsLesson =

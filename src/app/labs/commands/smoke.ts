@@ -1,18 +1,10 @@
-/**
- * `replab smoke` is `replab lab run --ci` for the scripts in labs/smoke/, one for each mode. So the steps and their checks
- * are in those files, and this command only chooses the modes that the engine has. On etcd, the lab runner
- * replaces single-leader.replab with its variant, labs/smoke/engines/single-leader.replab.
- */
 import { join } from 'node:path';
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { requireInstallation } from '../../../cluster/installations/require-engine.ts';
-import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
-import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
-import { modeNames, type ModeName } from '../../../replication/modes.ts';
+import { engineWords } from '../../../engines/engine-names.ts';
+import { modeNames } from '../../../replication/modes.ts';
 import { defineCommand } from '../../cli/command.ts';
 import { choice, flag, text, withCompletion } from '../../cli/params.ts';
 import { files, fixed } from '../../cli/completes.ts';
-import { findModeMisfit, parseEngineWord } from '../../commands/shared/engine-option.ts';
+import { parseEngineWord } from '../../commands/shared/engine-option.ts';
 import { ownLabs } from '../../commands/shared/lab-names.ts';
 import { engineSpelling } from '../../cli/spellings.ts';
 import { askForLabs, defaultLabOptions } from './lab.ts';
@@ -44,40 +36,8 @@ export const smokeCommand = defineCommand({
   goesOn: 'Its clusters end with it.',
   unwindMs: 20_000,
   async run(context, { options: { mode, engine, junit, keep } }) {
-    // If the run cannot begin, the report of an earlier run must not stay in its place.
-    if (junit !== null) beginJunitFile('smoke', junit);
-
-    const modes = await chooseModes(engine, mode);
-    const scripts = modes.map((one) => join(ownLabs(), 'smoke', `${one}.replab`));
-    const asked = askForLabs('run', scripts, { ...defaultLabOptions(), ci: true, engine, junit, keep });
-    const { runAsked } = await import('./run-asked.ts');
-    return await runAsked({ ...asked, keepsFailures: false }, context);
+    const { runSmoke } = await import('../smoke/run-smoke.ts');
+    const asked = askForLabs('run', [], { ...defaultLabOptions(), ci: true, engine, junit, keep });
+    return await runSmoke(asked, mode, context);
   },
 });
-
-/** Throws for a mode that needs another version of the server, such as multi-leader on PostgreSQL 15. */
-async function chooseModes(engineWord: string | null, onlyMode: string | null): Promise<readonly string[]> {
-  const engine = findEngineOf(engineWord);
-  const supported = modeNames.filter((mode) => mode in engine.modes);
-  if (onlyMode !== null && !supported.includes(onlyMode))
-    throw usageError(
-      'smoke',
-      `The engine ${engine.name} has no mode ${onlyMode}. It has ${supported.join(', ')}.`,
-    );
-
-  const installation = await requireInstallation(engine, process.env, engineWord);
-  const candidates = (onlyMode === null ? supported : [onlyMode]).map((mode) => ({
-    mode,
-    misfit: installation === undefined ? null : findModeMisfit(engine.modes[mode as ModeName]!, installation),
-  }));
-  const runnable = candidates.filter(({ misfit }) => misfit === null).map(({ mode }) => mode);
-  const unfit = candidates.find(({ misfit }) => misfit !== null);
-  if (unfit === undefined) return runnable;
-
-  const otherMode =
-    runnable.length === 0 ? '' : `To test only what this version can run, add \`--mode ${runnable[0]}\`. `;
-  throw new ReplabError('unsupported', {
-    detail: `The mode ${unfit.mode} cannot be tested. ${unfit.misfit}`,
-    advice: `${otherMode}Choose another version with \`--engine ${engine.name}@VERSION\`. \`replab engines\` lists those that are installed.`,
-  });
-}
