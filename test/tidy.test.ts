@@ -48,7 +48,8 @@ describe('folders', () => {
     const present = foldersIn('src').flatMap((name) =>
       groups.has(name) ? foldersIn(`src/${name}`).map((inner) => `${name}/${inner}`) : [name],
     );
-    expect(folderBreaches(source, present)).toEqual([]);
+    const breaches = folderBreaches(source, present);
+    expectThat(breaches.length === 0, breaches.join('; '));
   });
 
   test('src/README.md lists them in the same order, and marks the pure ones', () => {

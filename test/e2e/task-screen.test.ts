@@ -69,9 +69,7 @@ test.for([
   const watching = inTerminal(shell(), 'lab run try-single-leader', { env, columns: 200 });
   const { terminal } = watching;
   const typeAtPrompt = async (nth: number, text: string): Promise<void> => {
-    await expect
-      .poll(() => terminal.written().split('> \u001B[3G').length, { timeout: 30_000 })
-      .toBe(nth + 1);
+    await expect.poll(() => terminal.written().split('> \u001B[3G').length).toBe(nth + 1);
     terminal.type(text);
   };
   await typeAtPrompt(1, 'nonsense\r');

@@ -90,7 +90,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'verify/checkers',
       'verify/history',
     ],
-    packages: ['ink', 'react'],
+    packages: ['chalk', 'ink', 'react'],
   },
   'app/commands': {
     from: [

@@ -27,11 +27,12 @@ export class LineJoiner {
   }
 
   /** Returns the command that this line ends; null if it continues. */
-  add(line: string): string | null {
-    // The indent of a continued line would only be a wide gap in the middle of the command.
-    const start = this.begun !== null && this.#state === 'gap' ? line.search(/[^ \t]|$/) : 0;
+  add(typed: string): string | null {
+    // An indent is dropped before a comment, and between the words of a command. Pasted lines may indent with no-break spaces.
+    const dropsIndent = this.#state === 'gap' && (this.begun !== null || /^\s*#/.test(typed));
+    const line = dropsIndent ? typed.trimStart() : typed;
     const backslash = this.#scan(line);
-    const text = (this.begun ?? '') + line.slice(start, backslash);
+    const text = (this.begun ?? '') + line.slice(0, backslash);
 
     if (backslash !== undefined) this.begun = text;
     else if (this.isInQuote) this.begun = `${text}\n`;

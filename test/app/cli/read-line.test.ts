@@ -36,6 +36,7 @@ test.for([
   ["get a\\\n#'\n'", ["1-3 get a#'\n'"]],
   ['get a\\\\\nheal \\\n', ['1-1 get a\\\\', '2-2 heal ']],
   ['heal \\', ['1-1 heal \\']],
+  ["\u00A0 # it's\nput x \\\n\u00A0\u00A0v", ["1-1 # it's", '2-3 put x v']],
 ] as const)('joins the lines of %j', ([script, expected]) => {
   expect([...joinLines(script)].map(({ first, last, text }) => `${first}-${last} ${text}`)).toEqual(expected);
 });

@@ -56,7 +56,9 @@ export async function readCommands(checkout: string): Promise<InterfaceRecord> {
 /** The help names workloads, claims and conditions only in prose. Completion has them as lists. */
 async function addCompletedWords(record: InterfaceRecord, checkout: string): Promise<void> {
   // Up to 73d7577c, the table of all commands is in the second place.
-  const [table] = ['src/app/main', 'src/**/commands'].flatMap((dir) => globSync(join(checkout, dir, 'commands.ts')));
+  const [table] = ['src/app/main', 'src/**/commands'].flatMap((dir) =>
+    globSync(join(checkout, dir, 'commands.ts')),
+  );
   const { commands } = (await import(pathToFileURL(table!).href)) as { commands: Record<string, CommandRow> };
   const noClusters = { root: join(checkout, 'no-state'), cluster: () => null };
   for (const row of Object.values(commands)) {

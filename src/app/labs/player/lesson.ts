@@ -17,7 +17,7 @@ export interface PlayedLab {
   readonly predictions: readonly (number | null)[];
 }
 
-/** Draws the screens of a run for its page. The code for that is above this folder, so the command line passes it in. */
+/** Draws the screens of a run for its page. It is passed in, because `screens/` imports this folder. */
 export type LessonDrawer = (played: PlayedLab) => Promise<readonly LessonScreen[]>;
 
 /** The lines of the commands after which the steps of a lab need an observation. */

@@ -23,7 +23,7 @@ export interface LabIo extends ScreenIo {
 
 /**
  * Shows a lab until the reader leaves it. Gives the terminal back before it returns or throws. The caller has to close
- * the course.
+ * the player.
  */
 export async function openLabScreen(
   player: LabPlayer,

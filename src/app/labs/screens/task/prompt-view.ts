@@ -7,19 +7,17 @@ import { taskFrameOf } from './frame.ts';
 import type { PromptHost, PromptModel } from './prompt-model.ts';
 import { TaskScreen } from './task-screen.tsx';
 
-export type PromptIo = Omit<ScreenIo, 'called'>;
-
 type Terminal = Pick<OnTerminal<unknown>, 'carryOut' | 'fail'>;
 
 /** Connects one prompt at a time to a screen. The cluster of a closed prompt goes down while the screen goes on. */
 export class PromptView {
-  readonly #io: PromptIo;
+  readonly #io: ScreenIo;
   readonly #terminal: Terminal;
   readonly #setScreen: (screen: ReactElement) => void;
   #open: { readonly model: PromptModel; readonly frames: MotionTimer } | null = null;
   #closing: Promise<unknown> = Promise.resolve();
 
-  constructor(io: PromptIo, terminal: Terminal, setScreen: (screen: ReactElement) => void) {
+  constructor(io: ScreenIo, terminal: Terminal, setScreen: (screen: ReactElement) => void) {
     this.#io = io;
     this.#terminal = terminal;
     this.#setScreen = setScreen;

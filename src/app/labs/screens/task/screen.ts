@@ -2,14 +2,15 @@ import type { PromptEnding, TaskSurroundings } from '../../aid.ts';
 import type { TaskWork } from '../../exercises/task-work.ts';
 import { ScreenSource } from '../../../watch/app.ts';
 import { OnTerminal } from '../../../watch/on-terminal.ts';
-import { PromptView, type PromptIo } from './prompt-view.ts';
+import { PromptView } from './prompt-view.ts';
+import type { ScreenIo } from '../../../cli/screen-io.ts';
 import { TaskModel } from './task-model.ts';
 
 /** Shows tasks one after the other. Gives the terminal back and takes the clusters down before it returns or throws. */
 export function openTaskScreen(
   works: readonly TaskWork[],
   around: TaskSurroundings,
-  io: PromptIo,
+  io: ScreenIo,
 ): Promise<PromptEnding> {
   return new TaskScreenSource(io).show(works, around);
 }
@@ -18,9 +19,9 @@ class TaskScreenSource extends ScreenSource {
   readonly #terminal: OnTerminal<PromptEnding>;
   readonly #prompt: PromptView;
 
-  constructor(io: PromptIo) {
+  constructor(io: ScreenIo) {
     super();
-    this.#terminal = new OnTerminal({ ...io, called: '' }, this, () => this.#prompt.draw());
+    this.#terminal = new OnTerminal(io, this, () => this.#prompt.draw());
     this.#prompt = new PromptView(io, this.#terminal, (screen) => this.setScreen(screen));
   }
 
