@@ -132,6 +132,18 @@ describe.skipIf(!installed(['script', 'stty'], 'terminals come from util-linux a
       expect(statSync(file).mode & 0o777).toBe(0o600);
     });
 
+    test('Ctrl-Z stops the shell, and after fg it reads the next line', async () => {
+      const { env } = await reused('--nodes', '1');
+      const lines = ['set -m', `'${process.execPath}' '${bin}' shell`, 'echo stopped $?; fg; echo over $?'];
+      const terminal = openTerminal(lines.join('\n'), { env });
+      await terminal.shows(/^c1>/);
+      terminal.type('\u001A');
+      await terminal.shows('stopped 148');
+      await atPrompt(terminal);
+      terminal.type('exit 7\r');
+      await terminal.shows('over 7');
+    });
+
     test('Ctrl-C ends what runs, or what is typed, and keeps the shell', async () => {
       const own = await reused('--nodes', '1');
       const terminal = open(own);

@@ -61,6 +61,8 @@ export function createPrompt({ history, completer, interrupts = false }: PromptO
         readline.write(null, { ctrl: true, name: 'u' });
         setImmediate(release);
       });
+      // After Ctrl-Z and `fg`, readline pauses its input, and the process would end.
+      readline.on('SIGCONT', () => readline.resume());
       // Lines that were pasted together arrive together; all but the first wait for their turn.
       readline.on('line', (line) => {
         waiting.push(line);
