@@ -49,7 +49,7 @@ describe('watch, in a terminal', () => {
 
   test('the prompt completes the nodes of the watched cluster, and has a history and a cursor', async () => {
     const { terminal } = watch(await reused());
-    await terminal.shows(/x kill +h heal +: command +p partition/);
+    await terminal.shows(/x kill +s start +h heal +: cmd +p partition/);
     terminal.type(':isol\t');
     await terminal.shows(' : replab isolate █');
     terminal.type('n\t');

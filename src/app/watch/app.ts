@@ -48,7 +48,7 @@ const special: readonly (readonly [keyof InkKey, string])[] = [
   ['return', 'enter'],
   ['escape', 'esc'],
   ['backspace', 'backspace'],
-  ['delete', 'backspace'],
+  ['delete', 'delete'],
 ];
 
 /** Translates input from Ink to the names of keys. Characters that are typed fast arrive together. */

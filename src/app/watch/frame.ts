@@ -230,7 +230,7 @@ function adviceOf({ snapshot, whole: { health }, state, called }: Scene): Line {
 const inputHints: Readonly<Record<Exclude<InputMode['kind'], 'keys'>, string>> = {
   ask: 'y yes   n no',
   help: 'Up Down PgUp PgDn scroll   Home: beginning   End: end   Esc goes back',
-  command: 'Enter runs it   Esc cancels   Tab completes   Up repeats',
+  command: 'Enter runs it   Esc cancels   Tab completes   Up: history',
   filter: 'Enter keeps it   Esc cancels',
 };
 

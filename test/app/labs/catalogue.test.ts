@@ -99,7 +99,7 @@ describe('the catalogue', () => {
       writeFileSync(join(dir, file), 'up');
     }
     writeFileSync(join(dir, 'engines/a.md'), '---\nengines: [redis]\n---\nup');
-    writeFileSync(join(dir, 'x/npx.md'), '```sh\nnpx replab up\n```');
+    writeFileSync(join(dir, 'x/npx.md'), '```sh\nnpx -y replab up\n```');
     writeFileSync(join(dir, 'x/NOTES.md'), 'The fixtures come from production.');
     symlinkSync(dir, join(dir, 'x/loop'));
     const { labs, faulty } = openAsked(null, [dir]);

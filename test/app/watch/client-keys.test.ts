@@ -61,7 +61,7 @@ test.for(['single-leader', 'multi-leader', 'leaderless'] as const)(
         { columns: 80, rows: 3 },
       ).frame;
       expect(renderFrame({ ...frame, footer }, false).at(-1)).toMatch(
-        /^ w write +v read +x kill +h heal +: command +p partition +\? help +q leave$/,
+        /^ w write +v read +x kill +s start +h heal +: cmd +p partition +\? help +q leave$/,
       );
     }
   },

@@ -12,8 +12,8 @@ test('the editor edits in the middle of a line, has a history, and takes no cont
   editor.insert('put\u2028x\u001B1');
   for (const key of ['left', 'left', 'y', 'ctrl-o']) editor.press(key);
   expect(editor.take()).toBe('put xy 1');
-  for (const key of ['ctrl-d', 'up', 'ctrl-w']) editor.press(key);
-  expect(editor.text).toBe('put xy ');
+  for (const key of ['ctrl-d', 'up', 'ctrl-w', 'home', 'delete']) editor.press(key);
+  expect(editor.text).toBe('ut xy ');
 });
 
 test('a suggested line keeps a key with a line break, also after an edit', () => {

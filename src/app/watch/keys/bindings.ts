@@ -154,6 +154,7 @@ export const keyBindings: readonly Key[] = [
     group: 'node',
     does: 'start it; if it runs, start all nodes that are down',
     footer: 'start',
+    isEssential: true,
     press: seen(startNodes),
   },
   {
@@ -175,7 +176,7 @@ export const keyBindings: readonly Key[] = [
     keys: [':'],
     group: 'client',
     does: 'run any replab command, such as `put x 1`',
-    footer: 'command',
+    footer: 'cmd',
     isEssential: true,
     press: ({ state }) => prompt(state, ''),
   },

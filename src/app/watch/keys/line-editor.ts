@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream';
 export type Completions = readonly [words: readonly string[], typed: string];
 
 /** The keys that readline edits with, by their names on a screen. */
-const editingKeys = /^(?:left|right|up|down|home|end|backspace|ctrl-[abdefhknpuwy])$/;
+const editingKeys = /^(?:left|right|up|down|home|end|backspace|delete|ctrl-[abdefhknpuwy])$/;
 
 /** The line at the prompt of any screen. readline edits it and keeps the history, so the keys are those of `replab shell`. */
 export class LineEditor {
