@@ -16,6 +16,7 @@ import { buildPlayground } from './build-playground.ts';
 import { buildChunks } from './chunks/build.ts';
 import { withDeferred } from './chunks/deferred.ts';
 import { withNarrowSigns } from './narrow-signs.ts';
+import { withRowCache } from './row-cache.ts';
 import { collectNotices } from './notices.ts';
 import { buildPrecompiled } from './precompiled/build.ts';
 import { observers, processes } from './precompiled/processes.ts';
@@ -101,6 +102,7 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
       plugins: [
         withAsciiFlags,
         withNarrowSigns,
+        withRowCache,
         withDeferred(deferred),
         withCommonCore(core, [...commandLines, ...deferred]),
       ],
