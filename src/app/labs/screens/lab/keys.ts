@@ -70,7 +70,7 @@ export const labKeys: readonly LabKey[] = [
     press: moved(() => motionSpeed.press(key)),
   })),
   {
-    keys: ['left', 'b', 'backspace'],
+    keys: ['left', 'b', 'backspace', 'delete'],
     footer: 'message before',
     steersMotion: true,
     applies: ({ motion }) => motion.isPaused,
@@ -113,7 +113,7 @@ export const labKeys: readonly LabKey[] = [
     },
   },
   // The footer names Left, because `b` is an answer at an open question.
-  { keys: ['left', 'b', 'backspace'], footer: 'back', applies: canGoBack, press: back },
+  { keys: ['left', 'b', 'backspace', 'delete'], footer: 'back', applies: canGoBack, press: back },
   { keys: ['m'], footer: 'replay', applies: hasFilm, press: moved((motion) => motion.replay()) },
   {
     keys: ['n'],
