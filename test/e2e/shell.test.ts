@@ -141,7 +141,8 @@ describe.skipIf(!installed(['script', 'stty'], 'terminals come from util-linux a
       await terminal.shows('stopped 148');
       await atPrompt(terminal);
       terminal.type('exit 7\r');
-      await terminal.shows('over 7');
+      await terminal.shows(/^over \d+/);
+      expect(terminal.lines()).toContain('over 7');
     });
 
     test('Ctrl-C ends what runs, or what is typed, and keeps the shell', async () => {
