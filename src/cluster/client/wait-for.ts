@@ -35,10 +35,13 @@ export async function waitFor<Reason>(
 ): Promise<WaitResult<Reason>> {
   const began = performance.now();
   let previous: WaitResult<Reason> | null = null;
+  // A timer can fire just before `cutoffAtMs`, so the clock alone would allow another round.
+  let isCutOff = false;
   const poll = async (rounds: number): Promise<WaitResult<Reason>> => {
     const snapshot = await (previous === null
       ? fresh()
       : within(fresh(), waitable(cutoffAtMs - performance.now())));
+    isCutOff = snapshot === null;
     if (snapshot === null) return previous!;
     const missing = await condition(snapshot);
     previous = { snapshot, missing, rounds, waitedMs: Math.round(performance.now() - began) };
@@ -49,6 +52,6 @@ export async function waitFor<Reason>(
     pauseMs,
     withinMs: Math.min(withinMs, cutoffAtMs - began),
     signal,
-    isDone: ({ missing }) => missing === null,
+    isDone: ({ missing }) => missing === null || isCutOff,
   });
 }
