@@ -160,7 +160,7 @@ test.runIf(isLinux())('what cannot be written is no success: exit 70, and why', 
 });
 
 /** Commands that print a screen, or the output of other command lines. */
-const withoutText: readonly string[] = ['watch', 'lab', 'shell', 'expect-exit'];
+const withoutText: readonly string[] = ['smoke', 'watch', 'lab', 'shell', 'expect-exit'];
 
 test('in colour, every command says what it says without', async () => {
   const { env } = await cluster('--nodes', '3', '--regions', 'eu,us,ap', '--latency', '0ms');
