@@ -59,7 +59,7 @@ export async function busyWatch(bench: Bench, runs: number): Promise<readonly Fi
   return [
     // A frame follows the one before after at least 250 ms, so the rate stays a little below four.
     { ...series('drawn', 'framesPerSecond'), unit: 'frames/s', limit: { min: 3.75 } },
-    { ...series('of a core', 'corePercent'), unit: '%', limit: { max: 10 } },
+    { ...series('of a core', 'corePercent'), unit: '%', limit: { max: 8 } },
     { ...series('until a kill is drawn', 'killMs'), unit: 'ms', limit: { max: 300 } },
   ];
 }
