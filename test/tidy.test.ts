@@ -28,13 +28,23 @@ describe('folders', () => {
     ).toEqual([]);
   });
 
-  test('commands/shared/ imports from no group of commands', () => {
-    const ofShared = listLocalImports(source).filter(([path]) => path.startsWith('src/app/commands/shared/'));
-    const upward = ofShared.filter(([, imported]) =>
-      /^src\/app\/commands\/(?!shared\/)[^/]+\//.test(imported),
-    );
-    expect(ofShared).not.toEqual([]);
-    expect(upward, 'Move the imported code to src/app/commands/shared/').toEqual([]);
+  test('only commands and app/testing import from a group of commands, and a screen not even from shared/', () => {
+    const breaches = [];
+    for (const [path, imported] of listLocalImports(source)) {
+      const folder = /^src\/app\/commands\/([^/]+)\//.exec(imported)?.[1];
+      // app/testing starts its clusters with the code of `up`.
+      const mayUseGroups = /^src\/app\/(?:commands\/(?!shared\/)|\w+\/commands\/|testing\/)/.test(path);
+      const mayShare = folder === 'shared' && !/^src\/app\/(?:watch|labs\/screens)\//.test(path);
+      if (folder !== undefined && !mayUseGroups && !mayShare) breaches.push(`${path} -> ${imported}`);
+    }
+    expect(listLocalImports(source)).toContainEqual([
+      'src/app/watch/keys/bindings.ts',
+      'src/app/text/view-names.ts',
+    ]);
+    expect(
+      breaches,
+      'Move the imported code to src/app/commands/shared/, or for a screen to src/app/text/',
+    ).toEqual([]);
   });
 
   test('the table goes downward only, and what is pure stays pure', () => {

@@ -32,6 +32,20 @@ const belowCommands = ['app/report', 'app/report/page', 'app/cli', 'app/text'];
  * stricter than those of its parent.
  */
 export const folders: Readonly<Record<string, Folder>> = {
+  'app/main/library': {
+    from: [
+      'app/main',
+      'app/commands',
+      'app/cli',
+      'cluster/init',
+      'cluster/client',
+      ...kinds,
+      ...clusterBase,
+      'model',
+      'replication',
+      'lib',
+    ],
+  },
   'app/main': {
     from: [
       'app/labs',
@@ -50,7 +64,9 @@ export const folders: Readonly<Record<string, Folder>> = {
   // The two products import nothing from each other.
   'app/labs': {
     from: [
+      'app/labs/challenges',
       'app/watch',
+      'app/watch/observe',
       'app/commands',
       ...belowCommands,
       'cluster/recording',
@@ -59,6 +75,18 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...records,
     ],
     packages: ['ink', 'marked', 'react', 'valibot', 'yaml'],
+  },
+  'app/labs/challenges': {
+    from: [
+      'app/report',
+      'cluster/recording',
+      'cluster/load',
+      'cluster/client',
+      ...clusterBase,
+      ...records,
+      ...model,
+    ],
+    packages: ['valibot'],
   },
   'app/labs/playground': {
     from: ['app/report/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],
@@ -69,6 +97,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/testing/sweep/traces',
       'app/testing/sweep/datasets',
       'app/commands',
+      'app/commands/shared/project',
       ...belowCommands,
       'cluster/recording',
       'cluster/supervisor',
@@ -83,6 +112,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'app/testing/sweep/datasets': { from: ['statements', 'model', 'replication', 'lib'], pure: true },
   'app/watch': {
     from: [
+      'app/watch/observe',
       'app/commands',
       ...belowCommands,
       'cluster/recording',
@@ -92,8 +122,21 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
     packages: ['chalk', 'ink', 'react'],
   },
+  'app/watch/observe': {
+    from: [
+      'app/report',
+      'modes',
+      'cluster/recording',
+      'cluster/client',
+      ...clusterBase,
+      'verify/checkers',
+      'verify/history',
+      ...model,
+    ],
+  },
   'app/commands': {
     from: [
+      'app/commands/shared/project',
       ...belowCommands,
       'cluster/recording',
       'cluster/supervisor',
@@ -104,6 +147,10 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...records,
     ],
     packages: ['valibot', 'yaml'],
+  },
+  'app/commands/shared/project': {
+    from: ['cluster/init', ...kinds, ...clusterBase, 'lib'],
+    packages: ['yaml'],
   },
   'app/report': { from: ['app/report/page', 'cluster/recording', 'cluster/load', ...onClusters, ...records] },
   'app/report/page': {
@@ -238,9 +285,10 @@ function breachOf(path: string, target: string, table: Readonly<Record<string, F
   return to === folder || row.from.includes(to) ? null : `${folder} may not import ${to}`;
 }
 
-/** The innermost folder with a row. It stands below its parent in the table. */
+/** The innermost folder with a row. */
 function folderOf(path: string, names: readonly string[]): string | null {
-  return names.findLast((name) => path.startsWith(`src/${name}/`)) ?? null;
+  const around = names.filter((name) => path.startsWith(`src/${name}/`));
+  return around.toSorted((a, b) => b.length - a.length)[0] ?? null;
 }
 
 /** The imports of a module: values and types, static and dynamic, and exports from other modules. */
