@@ -7,6 +7,7 @@ import { loadStyle } from '../../src/app/cli/output.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
 import type { Context } from '../../src/app/cli/command.ts';
 import { commandNames, commands } from '../../src/app/main/commands.ts';
+import { replab } from '../../src/app/main/replab.ts';
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { longLimitMs } from '../support/limits.ts';
@@ -160,7 +161,7 @@ test.runIf(isLinux())('what cannot be written is no success: exit 70, and why', 
 });
 
 /** Commands that print a screen, or the output of other command lines. */
-const withoutText: readonly string[] = ['smoke', 'watch', 'lab', 'shell', 'expect-exit'];
+const withoutText: readonly string[] = ['watch', 'lab', 'shell', 'expect-exit'];
 
 test('in colour, every command says what it says without', async () => {
   const { env } = await cluster('--nodes', '3', '--regions', 'eu,us,ap', '--latency', '0ms');
@@ -242,6 +243,13 @@ function contextIn(root: string): Context {
     show: () => {},
     stdin: () => Promise.resolve(Buffer.alloc(0)),
     invoke: () => Promise.reject(new Error('it runs no other')),
+    terminal: {
+      app: replab,
+      output: { out() {}, err() {}, json: false, quiet: true, style: plain, rng: null },
+      allowsScreen: false,
+      onScreenOpen: () => {},
+      print: () => Promise.reject(new Error('it prints nothing itself')),
+    },
   };
 }
 
