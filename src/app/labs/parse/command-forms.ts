@@ -73,12 +73,19 @@ export function isCheck(line: string): boolean {
   return negation.test(line) || wholeCheck.test(command) || quotedExpect.exec(command)?.index === 0;
 }
 
+/** Their tables lie above the parser, or in the other product. A test compares this with the table of all commands. */
+const commandsOfProducts = ['challenge', 'playground', 'init'];
+
+function isScriptCommand(name: string): boolean {
+  return Object.hasOwn(clusterCommands, name) || commandsOfProducts.includes(name);
+}
+
 /** The line from the name of its command on. Null without one, or if it is meant for the reader, as `replab lab run FILE` is. */
 export function readCommand(line: string): string | null {
   for (const prefix of [promptPrefix, programPrefix]) {
     const command = line.replace(prefix, '');
     const words = command.toLowerCase().split(/\s+/);
-    if (Object.hasOwn(clusterCommands, words[0]!) && lineRefusal(words) === null) return command;
+    if (isScriptCommand(words[0]!) && lineRefusal(words) === null) return command;
   }
   return null;
 }
