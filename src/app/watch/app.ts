@@ -57,8 +57,9 @@ export function keyNames(input: string, key: InkKey): readonly string[] {
   const name = special.find(([field]) => key[field] === true)?.[1];
   if (name !== undefined) return [name];
   if (key.ctrl) return [`ctrl-${input}`];
-  // A letter with Alt has no meaning here.
-  if (key.meta) return [];
+  // A letter with Alt has no meaning here. But Esc and a quick `:` arrive as Alt-`:`, and without that prompt the letters
+  // of the command would act as shortcuts.
+  if (key.meta) return input === ':' ? ['esc', ':'] : [];
   return [...input].map((char) => characterNames[char] ?? nameCharacter(char));
 }
 

@@ -256,6 +256,7 @@ describe('keys as terminals send them', () => {
     ['', { tab: true, shift: true }, ['shift-tab']],
     ['c', { ctrl: true }, ['ctrl-c']],
     ['x', { meta: true }, []],
+    [':', { meta: true }, ['esc', ':']],
     ['x\r', {}, ['x', 'enter']],
     ['日', {}, ['日']],
   ] as const)('%j %j', ([input, key, names]) => {
