@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { LineEditor } from '../../../src/app/watch/keys/line-editor.ts';
-import { healthy, told, type RenderedModel } from './story.ts';
+import { LineEditor } from '../../../../src/app/watch/keys/line-editor.ts';
+import { healthy, told, type RenderedModel } from '../story.ts';
 
 function press(model: RenderedModel, ...keys: readonly string[]): string {
   for (const key of keys) model.press(key);

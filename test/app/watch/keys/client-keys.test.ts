@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { chooseLoadCommand } from '../../../src/app/watch/keys/client-keys.ts';
-import { frameOf } from '../../../src/app/watch/frame.ts';
-import { renderFrame } from '../../../src/app/watch/watch-screen.tsx';
-import { kindOf } from '../../support/kinds.ts';
-import { healthy, told } from './story.ts';
+import { chooseLoadCommand } from '../../../../src/app/watch/keys/client-keys.ts';
+import { frameOf } from '../../../../src/app/watch/frame.ts';
+import { renderFrame } from '../../../../src/app/watch/watch-screen.tsx';
+import { kindOf } from '../../../support/kinds.ts';
+import { healthy, told } from '../story.ts';
 
 /** The words of the last command that these keys run. A string is typed, and a list names special keys. */
 function runKeys(...keys: readonly (string | readonly string[])[]): string {

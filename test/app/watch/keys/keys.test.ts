@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { commandNames, commands } from '../../../src/app/main/commands.ts';
-import { viewNames } from '../../../src/app/text/view-names.ts';
-import { keyNames } from '../../../src/app/watch/app.ts';
-import { formatCommandLine } from '../../../src/app/watch/screen.ts';
-import { keyBindings, lastKeys } from '../../../src/app/watch/keys/bindings.ts';
-import { keyLabel } from '../../../src/app/watch/views/help.ts';
-import { healthy, noLeader, told, twoLeaders, type RenderedModel } from './story.ts';
+import { commandNames, commands } from '../../../../src/app/main/commands.ts';
+import { viewNames } from '../../../../src/app/text/view-names.ts';
+import { keyNames } from '../../../../src/app/watch/app.ts';
+import { formatCommandLine } from '../../../../src/app/watch/screen.ts';
+import { keyBindings, lastKeys } from '../../../../src/app/watch/keys/bindings.ts';
+import { keyLabel } from '../../../../src/app/watch/views/help.ts';
+import { healthy, noLeader, told, twoLeaders, type RenderedModel } from '../story.ts';
 
 const all = [...keyBindings, ...lastKeys];
 const screen = (model: RenderedModel): string => model.rows().join('\n');
