@@ -7,7 +7,7 @@ import { loadStyle } from '../../src/app/cli/output.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
 import type { Context } from '../../src/app/cli/command.ts';
 import { commandNames, commands } from '../../src/app/main/commands.ts';
-import { replab } from '../../src/app/main/replab.ts';
+import { replab as app } from '../../src/app/main/replab.ts';
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { longLimitMs } from '../support/limits.ts';
@@ -242,9 +242,10 @@ function contextIn(root: string): Context {
     warn: () => {},
     show: () => {},
     stdin: () => Promise.resolve(Buffer.alloc(0)),
-    invoke: () => Promise.reject(new Error('it runs no other')),
+    // So `smoke` reports scripts that fail at their first line.
+    invoke: () => Promise.resolve({ exit: 1, out: '', err: 'It runs no other command.', document: null }),
     terminal: {
-      app: replab,
+      app,
       output: { out() {}, err() {}, json: false, quiet: true, style: plain, rng: null },
       allowsScreen: false,
       onScreenOpen: () => {},
