@@ -16,7 +16,7 @@ import { buildPlayground } from './build-playground.ts';
 import { buildChunks } from './chunks/build.ts';
 import { withDeferred } from './chunks/deferred.ts';
 import { withNarrowSigns } from './narrow-signs.ts';
-import { withRowCache } from './row-cache.ts';
+import { withPlainRows } from './plain-rows/plugin.ts';
 import { collectNotices } from './notices.ts';
 import { buildPrecompiled } from './precompiled/build.ts';
 import { observers, processes } from './precompiled/processes.ts';
@@ -102,7 +102,7 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
       plugins: [
         withAsciiFlags,
         withNarrowSigns,
-        withRowCache,
+        withPlainRows,
         withDeferred(deferred),
         withCommonCore(core, [...commandLines, ...deferred]),
       ],
