@@ -1,6 +1,7 @@
 /** The options of a load, with all defaults filled in. */
 export interface LoadPlan {
   readonly workload: string;
+  /** In an open loop: the highest number. Clients are added while all others are busy. */
   readonly clients: number;
   /** The highest number of open operations for each client. */
   readonly pipeline: number;
@@ -24,8 +25,12 @@ export interface LoadPlan {
   readonly topology?: string;
   /** Runs anti-entropy before the final reads. */
   readonly repair?: true;
+  /** Ends all faults and starts all nodes before the final reads. */
+  readonly heal?: true;
   /** The region of its clients; null: next to the nodes. */
   readonly region: string | null;
+  /** The clients take these regions in turn: the client with the number 0 is in the first. Absent: all are in `region`. */
+  readonly regions?: readonly string[];
   /** The guarantees for sessions: the value of `--guarantee`, or empty. */
   readonly guarantee: string;
   /** How long a read waits when the replica is behind the session. */

@@ -46,7 +46,7 @@ export interface CallResult {
 export interface ActorOptions {
   /** The name of the session. */
   readonly as: string;
-  readonly plan: Pick<LoadPlan, 'read' | 'region' | 'guarantee' | 'waitMs' | 'withinMs' | 'levels'>;
+  readonly plan: Pick<LoadPlan, 'read' | 'region' | 'regions' | 'guarantee' | 'waitMs' | 'withinMs' | 'levels'>;
   readonly watch: WriteWatch | null;
   /** Its number in the load, from 0. */
   readonly client: number;
@@ -60,7 +60,8 @@ export interface ActorOptions {
 const usualTries = 20;
 
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
-  const { read, region, guarantee, waitMs } = plan;
+  const { read, regions, guarantee, waitMs } = plan;
+  const region = regions?.[client % regions.length] ?? plan.region;
   // A name costs an extra command, so a session has one only if needed: for guarantees, for nodes that tell users
   // apart, or for contexts. A named session sends the version vector that it has read with each write, which replaces
   // those versions. So siblings do not pile up: a key has at most about one for each client.

@@ -12,13 +12,15 @@ import { readYourWrites } from '../../verify/checkers/sessions/read-your-writes.
 import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness/staleness.ts';
 import { subjectOf, type SubjectKind } from '../../verify/checkers/subject.ts';
 import { visibilityTimes } from '../../verify/checkers/staleness/visibility.ts';
-import type { History, WriteOutcomes } from '../../verify/history/operation.ts';
-import { countLosses, type LossCounts } from './losses.ts';
+import type { History, Operation, WriteOutcomes } from '../../verify/history/operation.ts';
+import type { Workload } from '../../verify/workloads/workload.ts';
+import type { Finals } from './finals.ts';
+import { countShownLosses, findCheckedLosses, type Losses } from './losses.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
 /** Null: this workload cannot show the anomaly, or too few reads could have shown it. */
-export interface Anomalies extends LossCounts {
+export interface Anomalies extends Omit<Losses, 'lostLines'> {
   /** Reads that missed a write acknowledged before they began. */
   readonly staleReads: number | null;
   /** Reads of older data than the same user had read before. */
@@ -48,17 +50,31 @@ export interface Found {
   readonly anomalies: Anomalies;
   /** The ids of stale reads. */
   readonly stale: ReadonlySet<number>;
+  /** The lines of the acknowledged writes that are known to be lost. */
+  readonly lostLines: ReadonlySet<number>;
   /** Claims for which the history has too few observations: without an anomaly, it proves nothing about them. */
   readonly unjudged: readonly string[];
+}
+
+/** What is known about the end of a load, besides its history. */
+export interface LossEvidence {
+  readonly outcomes?: WriteOutcomes | undefined;
+  readonly finals?: Pick<Finals, 'isComplete'>;
+  readonly findLosses?: Workload['findLosses'];
 }
 
 /** Checkers call this to ask whether they must give up. Here they have no time limit. */
 const isTimeUp = (): boolean => false;
 
 /** The header names the claims and the model (the type of the keys, such as register). Without a model, nothing is counted. */
-export function findAnomalies(history: History, outcomes?: WriteOutcomes): Found {
+export function findAnomalies(history: History, { outcomes, finals, findLosses }: LossEvidence = {}): Found {
   const { model, claims = [] } = history.header;
-  const judged = model === undefined ? { ...history, operations: [] } : history;
+  const shown = finals?.isComplete === true ? findLosses?.(history.operations) : undefined;
+  // Checkers pass over operations that did not happen, and the others keep their ids.
+  const operations = history.operations.map((operation): Operation =>
+    shown?.isFreshnessJudged(operation.key) === false ? { ...operation, outcome: 'fail' } : operation,
+  );
+  const judged = { ...history, operations: model === undefined ? [] : operations };
   const subject = subjectOf(judged, { kind: (model ?? 'register') as SubjectKind });
 
   // Each checker runs at most once, and only if its property is claimed.
@@ -77,11 +93,13 @@ export function findAnomalies(history: History, outcomes?: WriteOutcomes): Found
 
   const judgedReads = claims.includes(staleness.name) ? (judgeReads(subject, isTimeUp) ?? []) : [];
   const stale = judgedReads.filter(isStaleForClient);
+  const { lostLines, ...losses } =
+    findLosses === undefined ? findCheckedLosses(subject, findingOf(lostWrites), outcomes) : countShownLosses(shown);
   const anomalies = {
     staleReads: countAnomalies(staleness, 'stale'),
     readsBackwards: countAnomalies(monotonicReads, 'backwards'),
     ownWritesMissing: countAnomalies(readYourWrites, 'missing'),
-    ...countLosses(subject, findingOf(lostWrites), outcomes),
+    ...losses,
     looks: {
       stale: figureOf(staleness, 'reads'),
       backwards: figureOf(monotonicReads, 'rereads'),
@@ -96,6 +114,7 @@ export function findAnomalies(history: History, outcomes?: WriteOutcomes): Found
   };
   return {
     anomalies,
+    lostLines,
     stale: new Set(stale.map(({ read }) => read.id)),
     unjudged: [...findings].flatMap(([{ name }, { verdict }]) => (verdict === 'unknown' ? [name] : [])),
   };

@@ -70,7 +70,7 @@ export class FinalAsker {
     const doubt = ending.interrupted.aborted
       ? 'the load was interrupted before its final reads'
       : (this.#difference?.doubt ?? null);
-    const none = { isRepaired: false, logs: [], nodes: [], operations: [], doubt };
+    const none = { isRepaired: false, isComplete: false, converged: null, logs: [], nodes: [], operations: [], doubt };
     if (doubt !== null) return none;
 
     const readsByNode = await this.#ask((actors, reads) =>
@@ -81,7 +81,8 @@ export class FinalAsker {
       ),
     );
     const served = nodes.filter((_, i) => readsByNode[i]!.every(({ outcome }) => outcome === 'ok'));
-    return { ...none, nodes: served, operations: readsByNode.flat() };
+    const isComplete = served.length === nodes.length && this.#load.workload.converges;
+    return { ...none, isComplete, nodes: served, operations: readsByNode.flat() };
   }
 
   /** Calls `use` with one client for each node and with the reads to make, and then closes the clients. */

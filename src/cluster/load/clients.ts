@@ -3,12 +3,12 @@ import type { Operation } from '../../verify/history/operation.ts';
 import type { Planned } from '../../verify/workloads/workload.ts';
 import type { WriteWatch } from '../client/load-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
-import type { LoadPlan } from '../control/load-plan.ts';
+import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import type { Actor } from './actor.ts';
 import type { DrivenWorkload } from './driven.ts';
 import type { HistoryFile } from './history-file.ts';
 import type { LiveCluster } from './live-cluster.ts';
-import type { Pace } from './pace.ts';
+import { createPace, type Pace } from './pace.ts';
 import { type Recorded, type SessionCosts, casMismatch, wasServed, costsOf } from './report.ts';
 
 export interface ClientOptions {
@@ -37,7 +37,8 @@ export interface LoadDependencies {
   readonly workload: DrivenWorkload;
   readonly history: HistoryFile;
   readonly live: LiveCluster;
-  readonly pace: Pace;
+  /** Aborts when no further operation may begin. */
+  readonly ended: AbortSignal;
   readonly watch: WriteWatch | null;
   readonly nowMs: () => number;
 }
@@ -45,58 +46,12 @@ export interface LoadDependencies {
 interface ClientsRun {
   /** The costs of all sessions together. */
   readonly sessions: SessionCosts;
+  readonly startMs: number;
   readonly tookMs: number;
   /** The operations of `runOnce`. */
   readonly later: readonly Recorded[];
-}
-
-export async function runClients(
-  dependencies: LoadDependencies,
-  options: ClientOptions,
-  timed: readonly Recorded[],
-  onDone: (recorded: Recorded) => void,
-): Promise<ClientsRun> {
-  const { plan, live, watch, workload, nowMs } = dependencies;
-  const { clients, pipeline, seed, asPrefix } = plan;
-  const actors = Array.from({ length: clients }, (_, client) =>
-    workload.createActor(live.connectionOf(client), {
-      as: `${asPrefix}${client + 1}`,
-      plan,
-      client,
-      seed: seed + client,
-      stopped: options.signal,
-      watch,
-    }),
-  );
-  const slots = Array.from({ length: clients * pipeline }, (_, slot): Slot => {
-    const client = slot % clients;
-    return { slot, client, session: `${asPrefix}${client + 1}`, actor: actors[client]!, process: slot };
-  });
-  const later: Recorded[] = [];
-  const runOnce = async (client: number, planned?: Planned): Promise<Recorded> => {
-    const recorded = await runOperation(dependencies, slots[client]!, nowMs(), planned);
-    later.push(recorded);
-    return recorded;
-  };
-  const load: RunningLoad = {
-    nowMs,
-    runOnce,
-    awaitAgreement: () =>
-      workload.awaitAgreement({
-        interrupted: options.interrupted,
-        done: [...timed, ...later].map(({ operation }) => operation),
-      }),
-  };
-  try {
-    const begins = (await options.beforeClients?.(load)) ?? true;
-    const startMs = options.beforeClients === undefined ? 0 : dependencies.pace.startNow();
-    if (begins) await Promise.all(slots.map((slot) => runSlot(dependencies, slot, onDone)));
-    const tookMs = nowMs() - startMs;
-    await options.afterClients?.(load);
-    return { sessions: costsOf(actors.map(({ counts }) => counts)), tookMs, later };
-  } finally {
-    for (const actor of actors) actor.close();
-  }
+  /** Operations that were due, but never began, because all clients were busy. */
+  readonly notBegun: number;
 }
 
 /** A sequence of operations of one client. A client with a pipeline has several. */
@@ -109,31 +64,151 @@ interface Slot {
   process: number;
 }
 
-async function runSlot(
+type OnDone = (recorded: Recorded) => void;
+
+export async function runClients(
+  dependencies: LoadDependencies,
+  options: ClientOptions,
+  timed: readonly Recorded[],
+  onDone: OnDone,
+): Promise<ClientsRun> {
+  const { plan, live, watch, workload, nowMs } = dependencies;
+  const { clients, pipeline, seed, asPrefix } = plan;
+  const actors = new Map<number, Actor>();
+  const slots = new Map<number, Slot>();
+  const openSlot = (slot: number): Slot =>
+    slots.getOrInsertComputed(slot, () => {
+      const client = slot % clients;
+      const session = `${asPrefix}${client + 1}`;
+      const how = { as: session, plan, client, seed: seed + client, stopped: options.signal, watch };
+      const actor = actors.getOrInsertComputed(client, () =>
+        workload.createActor(live.connectionOf(client), how),
+      );
+      return { slot, client, session, actor, process: slot };
+    });
+
+  const later: Recorded[] = [];
+  const runOnce = async (client: number, planned = workload.generator.next(client)): Promise<Recorded> => {
+    const recorded = await runOperation(dependencies, openSlot(client), nowMs(), planned);
+    later.push(recorded);
+    return recorded;
+  };
+  const load: RunningLoad = {
+    nowMs,
+    runOnce,
+    awaitAgreement: () =>
+      workload.awaitAgreement({
+        interrupted: options.interrupted,
+        done: [...timed, ...later].map(({ operation }) => operation),
+      }),
+  };
+
+  try {
+    // With `--rate max`, nothing is due at a certain time, so each client has to wait for its reply.
+    const isOpenLoop = workload.groups !== null && plan.ratePerS !== null;
+    const fixedSlots = isOpenLoop ? [] : Array.from({ length: clients * pipeline }, (_, i) => openSlot(i));
+    const schedule = isOpenLoop ? { ...plan, clients: 1, pipeline: 1 } : plan;
+    const pace = createPace(schedule, nowMs, dependencies.ended, loadLimits.operations);
+    const begins = (await options.beforeClients?.(load)) ?? true;
+    const startMs = options.beforeClients === undefined ? 0 : pace.startNow();
+
+    let skipped = 0;
+    if (begins && isOpenLoop) skipped = await runOpenLoop(dependencies, pace, openSlot, onDone);
+    else if (begins) await Promise.all(fixedSlots.map((slot) => runSlot(dependencies, pace, slot, onDone)));
+    const tookMs = nowMs() - startMs;
+
+    await options.afterClients?.(load);
+    const sessions = costsOf(Array.from(actors.values(), ({ counts }) => counts));
+    return { sessions, startMs, tookMs, later, notBegun: pace.notBegun() + skipped };
+  } finally {
+    for (const actor of actors.values()) actor.close();
+  }
+}
+
+async function runSlot(dependencies: LoadDependencies, pace: Pace, slot: Slot, onDone: OnDone): Promise<void> {
+  for (;;) {
+    const dueMs = await pace.next(slot.slot);
+    if (dueMs === null) return;
+    const recorded = await runNext(dependencies, slot, dueMs, onDone);
+    if (!wasServed(recorded)) await pace.rest();
+  }
+}
+
+/**
+ * The groups take turns, and each operation begins when it is due: on the client of its group that was busy last, whose
+ * connections are open, or else on a new client. So clients that hang on a dead leader do not lengthen the measured downtime.
+ * Returns the number of operations for which there was no client.
+ */
+async function runOpenLoop(
+  dependencies: LoadDependencies,
+  pace: Pace,
+  openSlot: (client: number) => Slot,
+  onDone: OnDone,
+): Promise<number> {
+  const { plan, workload } = dependencies;
+  const groups = Array.from({ length: workload.groups! }, (_, first) => ({
+    idle: [] as number[],
+    nextClient: first,
+  }));
+  const running = new Set<Promise<unknown>>();
+  const failures: unknown[] = [];
+  let skipped = 0;
+
+  for (let turn = 0; failures.length === 0; turn += 1) {
+    const dueMs = await pace.next(0);
+    if (dueMs === null) break;
+
+    const group = groups[turn % groups.length]!;
+    if (group.idle.length === 0 && group.nextClient < plan.clients) {
+      group.idle.push(group.nextClient);
+      group.nextClient += groups.length;
+    }
+    const client = group.idle.pop();
+    if (client === undefined) {
+      skipped += 1;
+      continue;
+    }
+
+    const operation = runNext(dependencies, openSlot(client), dueMs, onDone)
+      .then(() => group.idle.push(client))
+      .catch((error: unknown) => failures.push(error))
+      .finally(() => running.delete(operation));
+    running.add(operation);
+  }
+
+  await Promise.all(running);
+  if (failures.length > 0) throw failures[0];
+  return skipped;
+}
+
+/** Runs the workload's next operation, and those that follow from its result, such as the write after the read of an edit. */
+async function runNext(
   dependencies: LoadDependencies,
   slot: Slot,
-  onDone: (recorded: Recorded) => void,
-): Promise<void> {
-  for (;;) {
-    const dueMs = await dependencies.pace.next(slot.slot);
-    if (dueMs === null) return;
-    const recorded = await runOperation(dependencies, slot, dueMs);
-    onDone(recorded);
-    if (!wasServed(recorded)) await dependencies.pace.rest();
-  }
+  dueMs: number,
+  onDone: OnDone,
+  planned: Planned = dependencies.workload.generator.next(slot.client),
+): Promise<Recorded> {
+  const recorded = await runOperation(dependencies, slot, dueMs, planned);
+  onDone(recorded);
+
+  const { outcome, output } = recorded.operation;
+  const following = outcome === 'ok' ? (planned.onAcknowledged?.(output) ?? null) : null;
+  if (following === null) return recorded;
+  return await runNext(dependencies, slot, dependencies.nowMs(), onDone, following);
 }
 
 async function runOperation(
   { plan, history, workload, live, nowMs }: LoadDependencies,
   slot: Slot,
   dueMs: number,
-  { f, key, value, call }: Planned = workload.generator.next(slot.client),
+  { f, key, value, call }: Planned,
 ): Promise<Recorded> {
-  const { session, actor, process } = slot;
+  const { client, session, actor, process } = slot;
   const isRead = f === 'read';
   const begun = history.begin({ process, session, f, key, value });
   const toRecorded = (operation: Operation, code: string | null, role: Recorded['role']): Recorded => {
-    return { operation, dueMs, tookMs: nowMs() - dueMs, isRead, code, role };
+    return { operation, client, dueMs, tookMs: nowMs() - dueMs, isRead, code, role };
   };
   try {
     const { node, role, answer, at, floor, isMismatch } = await actor.call(call);

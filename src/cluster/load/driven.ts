@@ -38,6 +38,9 @@ export interface DrivenWorkload {
   /** The properties that the history is checked for. */
   readonly claims: readonly string[];
   readonly generator: Generator;
+  /** For an open loop: the number of groups of clients that take turns. */
+  readonly groups: number | null;
+  readonly findLosses?: Workload['findLosses'];
   /** Its clients choose their nodes by the latest snapshot. */
   readonly choosesNodes: boolean;
   /** Converts the result of a read into the value for the history. */
@@ -74,6 +77,7 @@ export async function driveWorkload(
     model: workload.model,
     claims: workload.claims,
     generator,
+    groups: null,
     choosesNodes: false,
     shown: (answer) => answer,
     createActor: (_connection, { as, client }) =>
@@ -88,7 +92,9 @@ function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): Driv
   assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
   // An attached cluster still has the keys of earlier attachments, whose loads had the same ids.
   const prefix = cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.incarnation()}/${id}`;
-  const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
+  // Without regions there is a group for each node, because each client prefers another one of the nodes that take writes.
+  const groups = Math.min(plan.clients, plan.regions?.length ?? cluster.spec.nodes.length);
+  const generator = workload.create({ ...plan, prefix, groups, rng: createRng(plan.seed) });
   const model =
     workload.model === 'register' && keyRulesOf(cluster).hasSiblings
       ? 'multi-value-register'
@@ -98,6 +104,8 @@ function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): Driv
     model,
     claims: claimsOf(workload, model),
     generator,
+    groups: workload.isOpenLoop ? groups : null,
+    findLosses: workload.findLosses,
     choosesNodes: true,
     shown: (answer) => workload.shown(answer as Answer),
     createActor,

@@ -5,6 +5,9 @@
  * Data that may still change are not final. So it first waits up to `--settle` until each running node is *settled*: healthy
  * and not behind. If n3 still lags then, only n1 and n2 are read, and the checker `convergence` notices that n3 is missing.
  */
+import { isDeepStrictEqual } from 'node:util';
+import type { Value } from '../../verify/history/value.ts';
+import { awaitConvergence, healAll } from './heal.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { readLogRecords, catchUnread } from '../client/log-records.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
@@ -24,6 +27,10 @@ export interface Finals {
   readonly operations: readonly Operation[];
   /** The contents of all nodes' logs after the final reads. */
   readonly logs: readonly LogRecord[];
+  /** No node that was left out can have a write which these reads lack. */
+  readonly isComplete: boolean;
+  /** Whether all nodes had the same data; null if that is not known. With `--heal`, before any repair that was not asked for. */
+  readonly converged: boolean | null;
   /** Why the values may not be final or complete. */
   readonly doubt: FinalPlan['doubt'];
 }
@@ -36,7 +43,7 @@ export interface FinalsOptions {
   readonly history: HistoryFile;
   /** The first process number that no client has used. */
   readonly process: number;
-  readonly plan: Pick<LoadPlan, 'settleMs' | 'levels' | 'repair'>;
+  readonly plan: Pick<LoadPlan, 'settleMs' | 'levels' | 'repair' | 'heal'>;
   readonly interrupted: AbortSignal;
 }
 
@@ -45,7 +52,7 @@ const lastWaitMs = 2000;
 
 export async function finalReads(options: FinalsOptions): Promise<Finals> {
   const { cluster } = options;
-  const { settleMs, levels, repair } = options.plan;
+  const { settleMs, levels, repair, heal } = options.plan;
   const rules = await cluster.kind.rules.importLoadRules?.();
   // `mustEnd` turns true `lastWaitMs` after it has first seen an interruption.
   let interruptedMs: number | undefined;
@@ -54,10 +61,18 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     interruptedMs ??= performance.now();
     return performance.now() - interruptedMs > lastWaitMs;
   };
-  const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs, mustEnd)) === true;
+  const repairAll = async (): Promise<boolean> =>
+    (await rules?.repairAtEnd?.(cluster, settleMs, mustEnd)) === true;
+
+  const isHealed = heal === true && !options.interrupted.aborted;
+  if (isHealed) await healAll(cluster).catch(catchUnread);
+  let isRepaired = repair === true && (await repairAll());
+  const staysApart = isHealed && !(await awaitConvergence(cluster, settleMs, mustEnd));
+  // Which of their values survive shows only once the replicas have been compared.
+  if (staysApart && !isRepaired) isRepaired = await repairAll();
 
   // The mode may choose which nodes to read, and how. If an interruption has cut the wait short, none is read.
-  const endMs = performance.now() + settleMs;
+  const endMs = performance.now() + (staysApart ? lastWaitMs : settleMs);
   const planReads = (snapshot: Snapshot): FinalPlan => {
     if (!areSettled(snapshot) && mustEnd() && performance.now() < endMs)
       return { readings: [], doubt: 'the load was interrupted before all nodes had caught up' };
@@ -67,7 +82,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     );
   };
   const settled = await settle(cluster, endMs, mustEnd);
-  const { nodes, operations, doubt } = await recordFinalReads(
+  const { nodes, operations, doubt, isWhole } = await recordFinalReads(
     options,
     planReads(settled),
     async () => planReads(await settle(cluster, endMs, mustEnd)).readings,
@@ -82,8 +97,18 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     operations,
     logs,
     isRepaired,
+    isComplete: operations.length > 0 && (cluster.kind.rules.hasCommonLog || isWhole),
+    converged: staysApart && !mustEnd() ? false : judgeConvergence(operations, nodes.length === settled.nodes.length),
     doubt: doubt ?? (knowsNothing ? explainNoneRead(settled) : null),
   };
+}
+
+/** False if two final reads of a key differ. True needs the reads of all nodes. */
+function judgeConvergence(finalReads: readonly Operation[], isEachNodeRead: boolean): boolean | null {
+  const firstByKey = new Map<string | null, Value>();
+  for (const { key, output } of finalReads)
+    if (!isDeepStrictEqual(firstByKey.getOrInsert(key, output), output)) return false;
+  return isEachNodeRead ? true : null;
 }
 
 /** Without final reads and logs, nothing is known of lost writes. */
@@ -133,7 +158,7 @@ async function recordFinalReads(
   { prefix, workload, history, generator, process }: FinalsOptions,
   { readings, doubt }: FinalPlan,
   planAgain: () => Promise<FinalPlan['readings']>,
-): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'>> {
+): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'> & { readonly isWhole: boolean }> {
   const keys = generator.keys();
   const nodes = readings.flatMap((reading) => reading.nodes);
   const begunByNode = nodes.map((node, index) =>
@@ -164,6 +189,7 @@ async function recordFinalReads(
   return {
     nodes: readNodes,
     operations,
+    isWhole: pages?.every((page) => page !== null) === true,
     doubt: pages === null ? 'late writes still changed the data, so no value is final' : doubt,
   };
 }

@@ -10,9 +10,10 @@ import { listNotes, type Snapshot } from '../../model/snapshot.ts';
 import type { Finding } from '../../verify/checkers/checker.ts';
 import { logPositionsOf } from '../../verify/checkers/losses/log-positions.ts';
 import type { Subject } from '../../verify/checkers/subject.ts';
-import type { WriteOutcomes } from '../../verify/history/operation.ts';
+import type { Operation, WriteOutcomes } from '../../verify/history/operation.ts';
+import type { LostOperations } from '../../verify/workloads/workload.ts';
 
-export interface LossCounts {
+interface LossCounts {
   /** Acknowledged writes that are gone. If others are undecided or unchecked, it is a lower bound, and null in place of 0. */
   readonly lostWrites: number | null;
   /** Acknowledged writes about which the logs cannot tell, as when only a node that did not answer can have them. */
@@ -21,8 +22,47 @@ export interface LossCounts {
   readonly uncheckedWrites: number | null;
 }
 
+export interface Losses extends LossCounts {
+  /** Acknowledged edits, each a read and a write of one value, whose change is gone. `lostWrites` does not include them. */
+  readonly lostEdits: number | null;
+  /** The lines of the writes and edits that are known to be lost. */
+  readonly lostLines: ReadonlySet<number>;
+}
+
+/** For a workload that finds its losses in the final reads. Undefined: those reads are not complete. */
+export function countShownLosses(lost: LostOperations | undefined): Losses {
+  return {
+    lostWrites: lost?.writes.length ?? null,
+    undecidedWrites: null,
+    uncheckedWrites: null,
+    lostEdits: lost?.edits?.length ?? null,
+    lostLines: new Set([...(lost?.writes ?? []), ...(lost?.edits ?? [])].map(({ line }) => line)),
+  };
+}
+
 /** `finding`: that of the claim `lost-writes`; null if the workload does not have it. */
-export function countLosses(
+export function findCheckedLosses(
+  subject: Subject,
+  finding: Finding | null,
+  outcomes: WriteOutcomes | undefined,
+): Losses {
+  const lost = finding === null ? listLostByLogs(subject) : listLostByFinding(finding);
+  const lostLines = new Set([...lost.map(({ line }) => line), ...(outcomes?.lost ?? [])]);
+  return { ...countLosses(subject, finding, outcomes), lostEdits: null, lostLines };
+}
+
+function listLostByFinding(finding: Finding | null): readonly Operation[] {
+  return finding?.verdict === 'violated' ? (finding.lost ?? []) : [];
+}
+
+function listLostByLogs(subject: Subject): readonly Operation[] {
+  const positions = logPositionsOf(subject);
+  return subject.operations.filter(
+    (write) => write.outcome === 'ok' && subject.steps[write.id]!.some(({ kind }) => kind !== 'read') && positions?.survivalOf(write) === 'lost',
+  );
+}
+
+function countLosses(
   subject: Subject,
   finding: Finding | null,
   outcomes: WriteOutcomes | undefined,
@@ -32,8 +72,7 @@ export function countLosses(
   const hasWrites = subject.operations.some(({ f, outcome }) => f !== 'read' && outcome === 'ok');
   if (isExact || !hasWrites || outcomes === undefined || outcomes.doubt !== null) return counts;
 
-  const lostByReads = finding?.verdict === 'violated' ? (finding.lost ?? []) : [];
-  const lost = new Set([...outcomes.lost, ...lostByReads.map(({ line }) => line)]);
+  const lost = new Set([...outcomes.lost, ...listLostByFinding(finding).map(({ line }) => line)]);
   const undecided = outcomes.undecided.filter((line) => !lost.has(line)).length;
   const isKnown = lost.size > 0 || undecided === 0;
   return { lostWrites: isKnown ? lost.size : null, undecidedWrites: undecided, uncheckedWrites: null };

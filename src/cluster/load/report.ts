@@ -8,12 +8,15 @@ import type { LoadPlan } from '../control/load-plan.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { Operation, OperationOutcome } from '../../verify/history/operation.ts';
 import type { Anomalies, Found } from './anomalies.ts';
+import type { FaultFigures } from './fault-figures.ts';
 import { quantilesOf, rounded, type Quantiles } from './quantiles.ts';
 import type { ReplabError } from '../control/errors/errors.ts';
 
 /** An operation of a load, with data that its history does not contain. */
 export interface Recorded {
   readonly operation: Operation;
+  /** The number of its client, from 0. */
+  readonly client: number;
   /** The moment when the operation was due. Its latency counts from here, whatever caused a delay. */
   readonly dueMs: number;
   readonly tookMs: number;
@@ -87,6 +90,8 @@ interface LoadSummary {
   readonly sessions: SessionCosts;
   /** Nodes whose data were final in the end, and were read. */
   readonly finals: readonly string[];
+  /** Whether all nodes had the same data in the end; null if that is not known. */
+  readonly converged: boolean | null;
   /** The reason why the final values may not be final or complete, as a clause; null if the other figures say it. */
   readonly doubt: string | null;
   /** Without a single leader: a lower bound of the writes of all clients that were lost during the load; null in place of 0. */
@@ -94,7 +99,7 @@ interface LoadSummary {
   readonly history: string;
 }
 
-export interface LoadReport extends LoadSummary, LoadTally, Anomalies {
+export interface LoadReport extends LoadSummary, LoadTally, Anomalies, FaultFigures {
   readonly workload: string;
   readonly okPerS: number;
   readonly reads: Side;
@@ -125,6 +130,7 @@ export interface Measured extends LoadSummary {
   readonly nodes: readonly string[];
   readonly recorded: readonly Recorded[];
   readonly found: Found;
+  readonly faultFigures: FaultFigures;
 }
 
 export function reportOf(measured: Measured): LoadReport {
@@ -150,6 +156,8 @@ export function reportOf(measured: Measured): LoadReport {
     nodes: measured.nodes.map((node) => nodeOf(node, recorded)),
     errors: errorsIn(recorded),
     ...found.anomalies,
+    ...measured.faultFigures,
+    converged: measured.converged,
     lostInCluster: measured.lostInCluster,
     windows: windowsOf(recorded, tookMs, found.stale),
     finals,

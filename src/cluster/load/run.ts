@@ -11,6 +11,8 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { openRecordingClock } from '../client/recording-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { keyRulesOf } from '../client/mode-rules.ts';
+import { requestEvents } from '../control/client.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import { paths } from '../state/state-dir.ts';
 import type { Header, History, Operation } from '../../verify/history/operation.ts';
@@ -18,12 +20,12 @@ import type { Generator } from '../../verify/workloads/workload.ts';
 import { findAnomalies } from './anomalies.ts';
 import { type ClientOptions, type LoadDependencies, runClients } from './clients.ts';
 import { driveWorkload, type DrivenWorkload } from './driven.ts';
+import { measureFaults } from './fault-figures.ts';
 import { HistoryFile } from './history-file.ts';
 import { openLiveCluster } from './live-cluster.ts';
 import { countClusterLosses } from './losses.ts';
-import { createPace } from './pace.ts';
 import { type LoadReport, type Recorded, reportOf } from './report.ts';
-import { happenedSince, setupOf } from './setup.ts';
+import { pickHappenings, setupOf } from './setup.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
 
 export interface LoadRunOptions extends ClientOptions {
@@ -45,14 +47,16 @@ export async function runLoad(
   options: LoadRunOptions,
 ): Promise<LoadReport> {
   const { id, startTMs, interrupted } = options;
+  const announcedMs = performance.now();
   const loadRules = await cluster.kind.rules.importLoadRules?.();
   const atStart = await cluster.freshSnapshot();
   const workload = await driveWorkload(cluster, atStart, plan, id, options.generator);
   const header = createHeader(cluster, atStart, plan, workload);
 
-  // The times in the history count from `beganMs`, which places them in the cluster's recording.
+  // The times in the history count from `beganMs`, which places them in the cluster's recording. Events have `beganTMs`.
   const recordingMs = openRecordingClock(cluster.dir);
   const beganMs = recordingMs();
+  const beganTMs = startTMs + performance.now() - announcedMs;
   const nowMs = (): number => recordingMs() - beganMs;
   const path = paths.history(cluster.dir, id);
   const history = new HistoryFile(path, { ...header, beganMs, load: { id, ...plan } }, nowMs);
@@ -63,20 +67,20 @@ export async function runLoad(
     const recorded: Recorded[] = [];
     const full = new AbortController();
     const ended = AbortSignal.any([options.signal, live.gone, full.signal]);
-    const pace = createPace(plan, nowMs, ended, loadLimits.operations);
-    const dependencies: LoadDependencies = { plan, workload, history, live, pace, nowMs, watch };
-    const { sessions, tookMs, later } = await runClients(dependencies, options, recorded, (result) => {
+    const dependencies: LoadDependencies = { plan, workload, history, live, ended, nowMs, watch };
+    const clients = await runClients(dependencies, options, recorded, (result) => {
       recorded.push(result);
       if (history.bytes >= findHistoryLimit(plan)) full.abort();
       options.onDone(result, nowMs());
     });
 
-    const done = [...recorded, ...later].map(({ operation }) => operation);
+    const done = [...recorded, ...clients.later].map(({ operation }) => operation);
     // The final reads need process numbers that no client has used. Each unknown outcome raises a client's number by
     // `clients * pipeline`, so this one is unused even if all operations have ended so.
     const process = (done.length + 1) * plan.clients * plan.pipeline;
     const finals = await workload.readFinals({ history, process, interrupted, done });
-    const happened = await listHappened(cluster, atStart, dependencies, finals.isRepaired);
+    const events = await requestEvents(cluster, atStart.events);
+    const happened = await listHappened(cluster, events, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
     history.flush();
     const outcomes = await loadRules?.findWriteOutcomes?.(cluster, id);
@@ -85,21 +89,28 @@ export async function runLoad(
     const operations = renumber([...done, ...finals.operations]);
     const wholeHistory = { header, operations, keyed: false, logs: finals.logs, happened };
     options.onHistory?.(wholeHistory);
-    const found = findAnomalies(wholeHistory, outcomes);
+    const found = findAnomalies(wholeHistory, { outcomes, finals, findLosses: workload.findLosses });
+    const faultFigures = measureFaults({
+      plan,
+      recorded,
+      lostLines: found.lostLines,
+      events: events.map((event) => ({ ...event, tMs: event.tMs - beganTMs })),
+      startMs: clients.startMs,
+    });
     return reportOf({
       id,
       plan,
       engine: atStart.engine,
       mode: atStart.mode,
       startTMs,
-      tookMs,
-      notBegun: pace.notBegun(),
+      ...clients,
       limit: nameLimit(plan, recorded.length, full.signal.aborted),
       nodes: [...new Set([...atStart.nodes.map((node) => node.id), ...finals.logs.map(({ node }) => node)])],
       recorded,
       found,
       lostInCluster: atEnd && countClusterLosses(atStart, atEnd),
-      sessions,
+      faultFigures,
+      converged: finals.converged,
       finals: finals.nodes,
       doubt: finals.doubt,
       history: history.path,
@@ -116,21 +127,21 @@ function findHistoryLimit({ historyBytes, forMs, ops }: LoadPlan): number {
 }
 
 function nameLimit({ ops }: LoadPlan, done: number, isFull: boolean): LoadReport['limit'] {
-  if (done === ops) return null;
-  if (done === loadLimits.operations) return 'operations';
+  if (ops !== null && done >= ops) return null;
+  if (done >= loadLimits.operations) return 'operations';
   return isFull ? 'history' : null;
 }
 
 /** What checkers must know besides the operations: events such as a failover, replication delays, and a final repair. */
 async function listHappened(
   cluster: ClusterConnection,
-  atStart: Snapshot,
+  events: readonly ClusterEvent[],
   { watch, plan }: LoadDependencies,
   isRepaired: boolean,
 ) {
   const visibility = (await watch?.end()) ?? [];
   return [
-    ...(await happenedSince(cluster, atStart.events, plan)),
+    ...(await pickHappenings(cluster, events, plan)),
     ...visibility.map(recordVisibility),
     ...(isRepaired ? [finalRepair] : []),
   ];

@@ -10,7 +10,7 @@ import { endsPromises } from '../../verify/checkers/promises/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
-import { requestEvents } from '../control/client.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 
 export function setupOf(
   { mode, engine, options, health, nodes }: Snapshot,
@@ -35,14 +35,14 @@ export function setupOf(
   };
 }
 
-/** The events with a number above `after` that can end a guarantee. */
-export async function happenedSince(
+/** Those of the events during a load that can end a guarantee. */
+export async function pickHappenings(
   cluster: ClusterConnection,
-  after: number,
+  events: readonly ClusterEvent[],
   { levels }: LoadPlan,
 ): Promise<readonly Happening[]> {
   const { endingEvents = [] } = (await cluster.kind.rules.importLoadRules?.()) ?? {};
-  return (await requestEvents(cluster, after)).flatMap(({ name, node, fields }) => {
+  return events.flatMap(({ name, node, fields }) => {
     if (!endingEvents.includes(name) && !endsPromises(cluster.spec.mode, { name, fields })) return [];
     // The load's own `--w` and `--r` stay in force, whatever `replab set` changes.
     return [{ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields }];

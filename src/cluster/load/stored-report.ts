@@ -15,6 +15,12 @@ const unmeasured: Partial<LoadDocument> = {
   visibleAt: [],
   readsWithSiblings: null,
   siblingsMax: null,
+  lostEdits: null,
+  downtime: null,
+  regionDowntime: null,
+  beforeFault: null,
+  failovers: null,
+  converged: null,
 };
 
 /** The report of a load that has ended; null if there is none. Throws `state-newer`. */

@@ -2,6 +2,7 @@
  * The contract of a workload: the operations that the clients of a load generate from a seed. Each operation has two
  * forms. For example, the history records `{ f: 'add', key: 's0', value: 7 }`, and the node gets the call `put s0/7 1`.
  */
+import type { Operation } from '../history/operation.ts';
 import type { Siblings, Value, FinalPage } from '../history/value.ts';
 import type { Rng } from '../../lib/rng.ts';
 
@@ -43,6 +44,8 @@ export interface Planned {
   /** As invoked; null for reads. */
   readonly value: Value;
   readonly call: Call;
+  /** Gets the output of the operation if that is acknowledged. The client then sends the returned operation at once. */
+  onAcknowledged?(this: void, output: Value): Planned | null;
 }
 
 /** An operation on nodes that the calls of a workload are made of. */
@@ -57,6 +60,8 @@ export interface WorkloadSetup {
   /** The number of keys at a time. */
   readonly keys: number;
   readonly clients: number;
+  /** In an open loop, the clients form this many groups, such as regions. A client's group is its number modulo this. */
+  readonly groups?: number;
   /** Share of reads, from 0 to 1. */
   readonly reads: number;
   readonly rng: Rng;
@@ -87,9 +92,22 @@ export interface Workload {
   readonly excluded: readonly string[];
   /** The default share of reads. */
   readonly reads: number;
+  /** Its clients are in every region, and an operation that is due goes to any client that is idle. */
+  readonly isOpenLoop?: true;
   create(setup: WorkloadSetup): Generator;
   /** Converts the result of a read into the value for the history, such as the text `1 2` into the list [1, 2]. */
   shown(answer: Answer): Value;
   /** The final value of one key for the history. `page` has all keys and values of the load at one node. */
   inPage(key: string, page: FinalPage): Value;
+  /** For a workload whose final reads show the loss of each single write. Without it, the checker `lost-writes` counts. */
+  findLosses?(this: void, operations: readonly Operation[]): LostOperations;
+}
+
+/** The acknowledged writes that the final reads do not show. */
+export interface LostOperations {
+  readonly writes: readonly Operation[];
+  /** Those that changed a value which their client had read. Null: not known. */
+  readonly edits: readonly Operation[] | null;
+  /** Whether reads of this key count as fresh or stale. A read that misses a lost write would count the loss again. */
+  isFreshnessJudged(this: void, key: string | null): boolean;
 }

@@ -3,9 +3,10 @@ import { counter } from './counter.ts';
 import { register } from './register.ts';
 import { session } from './session.ts';
 import { set } from './set.ts';
+import { shop } from './shop.ts';
 import type { Workload } from './workload.ts';
 
-export const workloads = { register, counter, set, append, session } as const satisfies Readonly<
+export const workloads = { register, counter, set, append, session, shop } as const satisfies Readonly<
   Record<string, Workload>
 >;
 

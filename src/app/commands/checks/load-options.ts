@@ -10,6 +10,9 @@ import {
 } from '../../../cluster/client/session/read-policy.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { regionNames } from '../../../model/regions.ts';
+import { maxNodes } from '../../../model/spec.ts';
 import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
@@ -56,9 +59,18 @@ const maxHistory: Option<number | null> = parsedOption(
   },
 );
 
+const defaultClients = 10;
+const maxClients = 10_000;
+const defaultSettleMs = 2000;
+/** A database server that returns may have to be rewound, or copied again. */
+const healedSettleMs = 15_000;
+
 /** The options that describe a load. */
 export const loadOptions = {
-  clients: integerOr('number of clients', 1, 10_000, 10),
+  clients: {
+    ...integer('N', 'number of clients; `shop` adds as many as its rate needs', 1, maxClients),
+    fallback: String(defaultClients),
+  },
   rate: rate('total operations per second, such as 200/s, or max'),
   for: lasting('how long the load runs; 5s if --ops is not given'),
   ops: integer('N', 'number of operations', 1, loadLimits.operations),
@@ -72,13 +84,18 @@ export const loadOptions = {
   w: writeLevel,
   r: replicaOptions.r,
   repair: flag('run anti-entropy before the final reads'),
+  heal: flag('end all faults and start all nodes before the final reads'),
   region: regionOption,
   guarantee: sessionOptions.guarantee,
   wait: sessionOptions.wait,
   'as-prefix': withFallback(asPrefix, 'u'),
   pipeline: integerOr('maximum operations in flight per client', 1, 1000, 1),
   within: duration('the longest time for one operation', 2000),
-  settle: duration('the longest time to wait for nodes to catch up before the final reads', 2000),
+  settle: parsedOption(
+    'DURATION',
+    `the longest time to wait for nodes to catch up before the final reads; ${formatDuration(defaultSettleMs)}, or ${formatDuration(healedSettleMs)} with --heal`,
+    duration('', 0).parse,
+  ),
   min: integerOr('mark the result `thin` if fewer operations are acknowledged', 0, 1_000_000, 20),
 } as const;
 
@@ -93,10 +110,12 @@ export type AskedLoad = Omit<LoadPlan, 'read' | 'reads'> & {
 };
 
 export function planOf(workload: string, options: LoadOptions, seed: number, endless: boolean): AskedLoad {
-  const { clients, pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
+  const { pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
+  if (isOpenLoop(workload) && pipeline > 1)
+    throw usageError('load', `In the workload ${workload}, a client has one operation at a time, so --pipeline does not fit.`);
   return {
     workload,
-    clients,
+    clients: options.clients ?? countClients(workload, options),
     pipeline,
     ratePerS,
     forMs: options.for ?? (ops === null && !endless ? defaultForMs : null),
@@ -108,14 +127,25 @@ export function planOf(workload: string, options: LoadOptions, seed: number, end
     read,
     ...((w ?? r) !== null && { levels: { ...(w !== null && { w }), ...(r !== null && { r }) } }),
     ...(options.repair && { repair: true }),
+    ...(options.heal && { heal: true }),
     region,
     guarantee: options.guarantee === null ? '' : parseGuarantees(options.guarantee).join(','),
     waitMs: options.wait,
     asPrefix: options['as-prefix'],
     withinMs: within,
-    settleMs: settle,
+    settleMs: settle ?? (options.heal ? healedSettleMs : defaultSettleMs),
     min,
   };
+}
+
+function isOpenLoop(workload: string): boolean {
+  return workloadNames.some((name) => name === workload && workloads[name].isOpenLoop);
+}
+
+/** An open loop may need a client for each operation that begins while a read and the write after it time out. */
+function countClients(workload: string, { rate: ratePerS, within }: LoadOptions): number {
+  if (!isOpenLoop(workload) || ratePerS === null) return defaultClients;
+  return Math.min(maxClients, maxNodes + Math.ceil((2 * within * ratePerS) / 1000));
 }
 
 /**
@@ -132,6 +162,8 @@ export async function planFor(
   if (messages === null) refuseWorkload(workloads[workload as WorkloadName], cluster);
   else await refuseMessages(messages, asked, cluster);
   refuseLevels(asked, cluster);
+  if (asked.heal && cluster.kind.access.openMessenger !== undefined)
+    throw usageError('load', '--heal does not fit nodes that run your own program. Run `replab heal` and `replab start` before the load ends.');
   const read = asked.read ?? defaultPolicy(cluster.kind.rules).kind;
   const policy = parseReadPolicy(read);
   refusePolicy(policy, cluster);
@@ -142,7 +174,10 @@ export async function planFor(
   const isSpread = workload === 'set' && keyRulesOf(cluster).replicas < cluster.spec.nodes.length;
   if (workload === 'set') refuseScans(asked, cluster, isSpread);
   const usualReads = isSpread ? 0 : (messages ?? workloads[workload as WorkloadName]).reads;
-  return { ...asked, read, reads: asked.reads ?? usualReads };
+  const regions = isOpenLoop(workload) && region === null ? regionNames(cluster.spec.regions) : [];
+  if (asked.clients < regions.length)
+    throw usageError('load', `The workload ${workload} needs a client in each of the ${regions.length} regions. Raise --clients, or name one --region.`);
+  return { ...asked, read, reads: asked.reads ?? usualReads, ...(regions.length > 0 && { regions }) };
 }
 
 /** The workload `set` reads with a scan, which one node answers from its own copy of one shard. */

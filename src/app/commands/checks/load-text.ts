@@ -3,7 +3,9 @@ import { describeReadRoles } from '../../../cluster/client/mode-rules.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
 import { casMismatch, countMismatches, type LoadReport, type Side } from '../../../cluster/load/report.ts';
-import { count } from '../../../lib/text.ts';
+import type { LoadPlan } from '../../../cluster/control/load-plan.ts';
+import type { WriteGap } from '../../../cluster/load/downtime.ts';
+import { count, joinWithAnd } from '../../../lib/text.ts';
 import type { Style } from '../../../lib/style.ts';
 import { listVisibility } from './visibility-text.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
@@ -34,15 +36,17 @@ export function loadText(
     ? ''
     : `; ${describeReadRoles(mode, readsAt)}`;
   return [
-    `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...others].join(', ')}; ${Math.round(okPerS)}/s`,
+    `${style.bold(id)}: ${workload}, ${describeClients(plan)}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...others].join(', ')}; ${Math.round(okPerS)}/s`,
     sideLine('reads', report.reads, at),
     sideLine('writes', report.writes, ''),
     ...explainQueue(report).map((line) => style.dim(line)),
     // Without a log, a session asks more replicas instead. That shows in the latency of reads.
     ...(rules.hasCommonLog ? costLines(report) : []),
     ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
+    ...describeDowntime(report, style),
     ...anomalyLines(report, style),
     ...stalenessLines(report, style),
+    ...describeConvergence(report, style),
     ...(report.limit ? [style.caution(`  ${limitTexts[report.limit]}`)] : []),
     ...undecidedLine(report, engine.logsEntries === true, style),
     ...(report.uncheckedWrites
@@ -70,6 +74,24 @@ export function afterLoad(
   const { losses } = kind.rules;
   const mayHaveLost = [lostWrites, undecidedWrites, uncheckedWrites].some(Boolean);
   return mayHaveLost && losses !== null ? [check, losses.list(cluster)] : [check];
+}
+
+function describeClients({ clients, regions }: LoadPlan): string {
+  return regions === undefined ? count(clients, 'client') : `clients in ${joinWithAnd(regions)}`;
+}
+
+function describeDowntime({ downtime, regionDowntime }: LoadReport, style: Style): readonly string[] {
+  if (downtime === null) return [];
+  const format = ({ ms, recovered }: WriteGap): string =>
+    recovered ? formatDuration(ms) : style.bad(`never recovered (${formatDuration(ms)} until the end)`);
+  const worst = regionDowntime && `; in the worst region, ${regionDowntime.region}, ${format(regionDowntime)}`;
+  return [`  longest gap between writes ${format(downtime)}${worst ?? ''}`];
+}
+
+/** Only after `--heal`, because a fault that is still active explains any difference. */
+function describeConvergence({ plan, converged }: LoadReport, style: Style): readonly string[] {
+  if (plan.heal !== true || converged === null) return [];
+  return [`  after healing, the nodes ${converged ? 'converged' : style.bad('did not converge')}`];
 }
 
 function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side, more: string): string {
@@ -134,6 +156,8 @@ function anomalyLines(report: LoadReport, style: Style): readonly string[] {
     number === null ? [] : [`${name} ${number > 0 ? style.bad(String(number)) : number}`],
   );
   said.push(...describeLosses(report, style));
+  const { lostEdits } = report;
+  if (lostEdits !== null) said.push(`lost edits ${lostEdits > 0 ? style.bad(String(lostEdits)) : 0}`);
   if (said.length === 0) return [];
   const line = `  ${said.join(', ')}`;
   if (visibleMs.p99 === null || report.reads.ok === 0) return [line];

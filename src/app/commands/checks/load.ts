@@ -21,6 +21,7 @@ export const loadCommand = defineCommand({
     'All operations and their results are recorded as a history, and at the end the load reads every key from every node that has caught up. `replab check` checks the history. Each load uses new keys, prefixed with its ID.',
     'With a rate, operations start on a fixed schedule, even if earlier ones are slow, and latency is measured from the scheduled start. With `--rate max`, each client sends its next operation as soon as it has a reply.',
     '`--background`: the load runs in its own process until `load stop`, `--for`, `--max-history`, a million operations or `down`. The command prints the load ID after the first acknowledged operation. If there is none within --timeout, it exits with 5 and says why. `load stop` stops the load and prints its report.',
+    'Downtime is the longest gap between acknowledgements of writes that are not known to be lost. Without a fault, it is the time from one write to the next.',
     'Anomalies are counted by the rules of `check`. Latencies are those of acknowledged operations. In `--json`, `windows` has per-second statistics, so that you can compare before, during and after a fault.',
   ],
   args: {
@@ -50,13 +51,15 @@ export const loadCommand = defineCommand({
       run: 'replab load counter --ops 500 --rate max --keys 1',
       does: 'update one hot key as fast as possible',
     },
+    { run: 'replab load shop --for 2s --heal', does: 'measure lost writes, lost edits and downtime' },
     { run: 'replab load set --background', does: 'run until `replab load stop`' },
     { run: 'replab load stop', does: 'stop the load, and print its report' },
     { run: 'replab load ls', does: 'list all loads of the cluster' },
   ],
   waitMs(input) {
-    const { within, settle, background } = input.options;
-    return isRun(input) && !background ? longestMs(planIn(input, 0)) + within + settle : 0;
+    if (!isRun(input) || input.options.background) return 0;
+    const plan = planIn(input, 0);
+    return longestMs(plan) + plan.withinMs + plan.settleMs;
   },
   unwindMs: 10_000,
   async run(context, input) {

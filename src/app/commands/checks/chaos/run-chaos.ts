@@ -6,6 +6,7 @@ import { workloadNames, workloads } from '../../../../verify/workloads/workloads
 import type { CheckReport } from '../../../../verify/checkers/check-report.ts';
 import { checkCommand } from '../check.ts';
 import { type Context, forCleanup } from '../../../cli/command.ts';
+import { healAll } from '../../../../cluster/load/heal.ts';
 import { loadCommand } from '../load.ts';
 import { callCommand } from '../../shared/call-command.ts';
 import { waitCommand } from '../wait.ts';
@@ -64,7 +65,8 @@ export async function runChaos(
     try {
       steps = await runSteps(context, cluster.name, plan, forMs);
     } finally {
-      await healAll(cluster, signal);
+      // A node runs its actions in order, so these come after a step that an interruption has left unfinished.
+      await healAll(cluster, { signal });
     }
     notRecovered = await awaitRecovery(context, cluster);
   } finally {
@@ -82,12 +84,12 @@ export async function runChaos(
   return { steps, loads, crashed, notRecovered };
 }
 
-/** Each workload lets other checkers apply. */
+/** Each workload lets other checkers apply. An open loop is made for measurements, and has those of `register`. */
 function chooseWorkloads({ spec, kind }: ClusterConnection): readonly string[] {
   const { shards } = spec;
   const operations = listLoadOperations(kind);
   return workloadNames.filter((name) =>
-    workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
+    !workloads[name].isOpenLoop && workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
   );
 }
 
@@ -125,14 +127,6 @@ async function runSteps(
 
 export function formatStepTime({ atMs }: ChaosStep): string {
   return `${(atMs / 1000).toFixed(1)}s`.padStart(6);
-}
-
-/** A node runs its actions in order, so these come after a step that an interruption has left unfinished. */
-async function healAll(cluster: ClusterConnection, signal: AbortSignal): Promise<void> {
-  await cluster.request('heal', { ids: null }, { signal });
-  const { nodes } = await cluster.request('snapshot', { fresh: false }, { signal });
-  for (const action of ['start', 'resume'] as const)
-    await cluster.request('node', { action, nodes: nodes.map(({ id }) => id) }, { signal });
 }
 
 async function awaitRecovery(context: Context, { kind }: ClusterConnection): Promise<string | null> {
