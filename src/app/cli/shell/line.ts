@@ -1,10 +1,12 @@
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { readCommandLine } from '../read-line.ts';
+import { readSleep } from '../sleep.ts';
 
 /** The request in a line of the shell. */
 export type ShellRequest =
   | { readonly type: 'nothing' }
   | { readonly type: 'exit'; readonly code: number | null }
+  | { readonly type: 'sleep'; readonly ms: number }
   | { readonly type: 'run'; readonly words: readonly string[]; readonly negated: boolean };
 
 /** Throws ReplabError `usage` for syntax that only other shells have, such as pipes. */
@@ -14,6 +16,10 @@ export function readLine(text: string): ShellRequest {
     if (read.isOverLimit) throw new ReplabError('over-limit', { source: 'The command', detail: read.why });
     throw shellUsageError(read.why);
   }
+
+  const sleep = readSleep(read);
+  if (sleep !== null && 'why' in sleep) throw shellUsageError(sleep.why);
+  if (sleep !== null) return { type: 'sleep', ms: sleep.ms };
 
   const { words, negated } = read;
   const [first, second] = words;

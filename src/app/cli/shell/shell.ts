@@ -15,7 +15,7 @@ import { readLine, shellUsageError } from './line.ts';
 import { createPrompt } from '../prompt.ts';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import { joinLines, LineJoiner } from '../join-lines.ts';
 import { appendLine } from '../../../cluster/os/append-line.ts';
 import { openFile } from '../../../cluster/os/open-file.ts';
@@ -101,11 +101,21 @@ async function runLine(text: string, options: ShellOptions): Promise<LineResult>
     const asked = readLine(text);
     if (asked.type === 'nothing') return { code: null, leaves: false };
     if (asked.type === 'exit') return { code: asked.code, leaves: true };
+    if (asked.type === 'sleep') return { code: await sleep(asked.ms, options), leaves: false };
     const code = await (asked.negated ? runNegated : runWords)(asked.words, options);
     return { code, leaves: false };
   } catch (thrown) {
     return failLine(thrown, options.output);
   }
+}
+
+async function sleep(ms: number, { interrupts }: ShellOptions): Promise<number> {
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  interrupts.renew(() => {});
+  interrupts.onFirst = (error) => interruption.abort(error);
+  await wait(ms, null, { signal }).catch(() => signal.throwIfAborted());
+  return exitCodes.ok;
 }
 
 function failLine(thrown: unknown, output: Output): LineResult {

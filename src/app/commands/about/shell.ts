@@ -7,7 +7,7 @@ export const shellCommand = defineCommand({
   name: 'shell',
   summary: 'open an interactive prompt with history and tab completion',
   notes: [
-    'Commands run with no startup delay. Type them without the word replab, such as `put x 1`. Quotes, backslashes and # comments work as in sh; variables and globs do not. `! put x 1` succeeds if the command is tried and fails. `exit` or Ctrl-D leaves the shell; Ctrl-C interrupts only the current command. The shell saves its history in the state directory, except lines that begin with a space.',
+    'Commands run with no startup delay. Type them without the word replab, such as `put x 1`. Quotes, backslashes and # comments work as in sh; variables and globs do not. `! put x 1` succeeds if the command is tried and fails. `sleep 2s` pauses. `exit` or Ctrl-D leaves the shell; Ctrl-C interrupts only the current command. The shell saves its history in the state directory, except lines that begin with a space.',
     'If standard input is not a terminal, the shell runs it as a script, and stops at the first failure unless you pass --keep-going. It exits with the code of the first failed line.',
     "The shell's -c, --json and --timeout are the defaults for each line.",
   ],

@@ -5,21 +5,35 @@ import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { snapshotToSelect, selectNodes, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, lagTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { formatDuration } from '../../../lib/duration.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { someOf } from '../../../lib/text.ts';
 import { ofShard } from '../../../model/shard-view.ts';
 import { describeSilence, listSilent, listSilentWriters, type Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../../cli/command.ts';
-import { integerOr, requiredChoice, severalNodes } from '../../cli/params.ts';
+import { integerOr, requiredChoice, several, withCompletion } from '../../cli/params.ts';
+import { nodeWords } from '../../cli/cluster-words.ts';
+import type { Completes } from '../../cli/completes.ts';
+import { runWaitWrites } from './wait-writes.ts';
 import { shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet, type WaitTarget } from '../../../cluster/client/condition.ts';
 import { advise, decodeAdvice } from '../../../lib/advice.ts';
 import { describeLimit, type ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
-const names = Object.keys(conditions) as readonly ConditionName[];
+/** `writes` is judged by the history of a load, and the others by snapshots. */
+const allConditions = {
+  ...conditions,
+  writes: { summary: 'the running load has a new acknowledged write in each region of its clients' },
+};
+const names = Object.keys(allConditions) as readonly (keyof typeof allConditions)[];
+const nodesUnlessWrites: Completes = {
+  kind: 'words',
+  separators: ',',
+  words: (known, before) =>
+    nodeWords.kind === 'words' && !before.includes('writes') ? nodeWords.words(known, before) : [],
+};
 const awaitsData: readonly ConditionName[] = ['caught-up', 'converged', 'handed-off', 'moved'];
 
 /**
@@ -34,13 +48,17 @@ export const waitCommand = defineCommand({
   notes: [
     'replab polls all nodes until the condition is true, and exits with 5 after --timeout. Faults do not affect polling.',
     '`caught-up`, `leader` and `converged` are not true while the responding leader is a deposed one, or while only nodes that are down have the newest epoch.',
-    `Conditions:\n${Object.entries(conditions)
+    '`wait writes LIMIT` waits for at most LIMIT, and exits with 0 even then. Its JSON has `recovered`.',
+    `Conditions:\n${Object.entries(allConditions)
       .map(([name, row]) => `  ${name}\n      ${row.summary}`)
       .join('\n')}`,
   ],
   args: {
     condition: requiredChoice('CONDITION', names.join(', '), names),
-    nodes: severalNodes('the nodes that must meet the condition, or selectors', false),
+    nodes: withCompletion(
+      nodesUnlessWrites,
+      several('NODE', 'the nodes that must meet the condition, or selectors; after `writes`, a LIMIT', false),
+    ),
   },
   options: {
     shard: shardOption('check only this shard; the default is all shards'),
@@ -51,17 +69,23 @@ export const waitCommand = defineCommand({
     { run: 'replab wait leader n1', does: 'wait until n1 is the leader' },
     { run: 'replab wait converged', does: 'wait until all nodes have the same data' },
   ],
-  run: (context, { args, options }) => {
+  waitMs: ({ args }) => (args.condition === 'writes' ? (parseDuration(args.nodes.join(' ')) ?? 0) : 0),
+  run: (context, { args: { condition: name, nodes: operands }, options }) => {
+    if (name === 'writes') {
+      if (options.shard !== null || options.after > 0)
+        throw usageError('wait', '`wait writes` takes neither --shard nor --after.');
+      return runWaitWrites(context, operands);
+    }
+
     const cutoffAtMs = performance.now() + context.timeoutMs + graceMs;
     return withCluster(context, async (cluster) => {
-      if (args.condition === 'converged' && cluster.attached !== undefined)
-        throw refuseConverged(cluster.name);
-      if (args.condition === 'suspects') requireSuspects(cluster);
+      if (name === 'converged' && cluster.attached !== undefined) throw refuseConverged(cluster.name);
+      if (name === 'suspects') requireSuspects(cluster);
       const nodes =
-        args.nodes.length === 0
+        operands.length === 0
           ? []
-          : selectNodes(args.nodes, await snapshotToSelect(args.nodes, cluster), context);
-      const condition = conditionIn(cluster.kind, args.condition).create(nodes, cluster.kind);
+          : selectNodes(operands, await snapshotToSelect(operands, cluster), context);
+      const condition = conditionIn(cluster.kind, name).create(nodes, cluster.kind);
       const seen = (snapshot: Snapshot): Snapshot =>
         options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
       const waited = await waitFor(
@@ -70,8 +94,8 @@ export const waitCommand = defineCommand({
           const missing =
             snapshot.events < options.after
               ? unmet(null, `event ${options.after} has not happened`)
-              : explainBySilentLeader(args.condition, condition(seen(snapshot)), seen(snapshot));
-          if (missing !== null) context.progress(`waiting for ${args.condition}: ${missing.text}`);
+              : explainBySilentLeader(name, condition(seen(snapshot)), seen(snapshot));
+          if (missing !== null) context.progress(`waiting for ${name}: ${missing.text}`);
           return missing;
         },
         context.timeoutMs,
@@ -84,28 +108,25 @@ export const waitCommand = defineCommand({
         const isEventMissing = snapshot.events < options.after;
         const isMet = isEventMissing && condition(seen(snapshot)) === null;
         const lag =
-          awaitsData.includes(args.condition) && missing.node !== null
-            ? lagTrouble(missing.node, snapshot)
-            : null;
+          awaitsData.includes(name) && missing.node !== null ? lagTrouble(missing.node, snapshot) : null;
         const shard = options.shard ?? missing.shard;
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           ...(shard !== undefined && { shard }),
           ...(isEventMissing && { isEventMissing }),
-          what: `Waiting for ${args.condition}`,
+          what: `Waiting for ${name}`,
           ...describeLimit(context.timeoutMs),
           detail: lag === null ? missing.text : `${missing.text}; ${lag.because}`,
-          ...(isMet ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
+          ...(isMet ? {} : wayOut(cluster.kind, name, asked, snapshot, missing)),
         });
       }
-      const staleSentinels =
-        args.condition === 'leader' ? await awaitSentinels(cluster, snapshot, cutoffAtMs) : null;
+      const staleSentinels = name === 'leader' ? await awaitSentinels(cluster, snapshot, cutoffAtMs) : null;
       return {
         kind: 'document',
         json: {
           schema: 'replab.wait/1',
           cluster: cluster.name,
-          condition: args.condition,
+          condition: name,
           waitedMs,
           rounds,
           round: snapshot.seq,
@@ -114,7 +135,7 @@ export const waitCommand = defineCommand({
         },
         text: (style) =>
           [
-            `${describeResult(cluster.kind, args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
+            `${describeResult(cluster.kind, name, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(name, nodes, snapshot)}`,
             ...describeStaleSentinels(staleSentinels).map((line) => style.caution(line)),
           ].join('\n'),
       };

@@ -77,7 +77,7 @@ export async function runUntilFailure(
   for (const command of commands) {
     signal.throwIfAborted();
     onCommand?.(command);
-    const step = await run.command(command);
+    const step = await run.command(command, null, signal);
     if (step.verdict !== 'passed') return step;
   }
   return null;

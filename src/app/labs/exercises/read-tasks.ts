@@ -122,7 +122,7 @@ function checkGoal(file: string, line: number, goal: readonly CommandLine[]): vo
   const negated = goal.find((one) => one.negated);
   if (negated !== undefined)
     throw mistake(file, negated.line, 'After `!`, any refusal would reach the goal. Use `expect-exit CODE`.');
-  const [first] = goal;
+  const first = goal.find(({ words }) => words[0] !== 'sleep');
   if (first!.words[0] === 'expect' && /(?<![\w."])last\b/.test(first!.text))
     throw mistake(file, first!.line, 'A goal cannot begin with `last`: the student chooses that command.');
 }

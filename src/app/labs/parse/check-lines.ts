@@ -1,7 +1,9 @@
 import { faultKinds } from '../../../faults/faults.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
+import { parseDuration } from '../../../lib/duration.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
+import { badWritesLimit, findWritesLimit } from '../../commands/checks/wait-limit.ts';
 import { clusterCommands } from '../../commands/commands.ts';
 import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
@@ -83,6 +85,11 @@ async function findPastedQuotes({ text, words }: CommandLine, lineFault: LineFau
 }
 
 async function findLineMistake(words: readonly string[], lineFault: LineFault): Promise<string | null> {
+  // `readCommandLines` has checked it, and the parser does not know it.
+  if (words[0] === 'sleep') return null;
+  const limit = findWritesLimit(words);
+  if (limit !== null && parseDuration(limit) === null) return badWritesLimit;
+
   const inner = words[0] === 'expect-exit' ? innerOf(words) : null;
   return lineRefusal(words) ?? (await lineFault(words)) ?? (inner === null ? null : await lineFault(inner));
 }

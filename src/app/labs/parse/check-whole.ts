@@ -2,13 +2,14 @@
  * The rules that concern a lab as a whole. Each says that something is missing. That is known only if the lines where it
  * belongs could be read, so a rule keeps quiet if they have a mistake.
  */
+import { findWritesLimit } from '../../commands/checks/wait-limit.ts';
 import { chaptersOf, listPlainExplanations, type LabPart, type Section } from '../lab.ts';
 import { adviseOnCommandInText, findCommandsInText } from './commands-in-text.ts';
 import type { MistakeList } from './mistake.ts';
 
 type BlockPart = Extract<LabPart, { kind: 'block' }>;
 
-/** Commands that fail if the cluster is not as expected. */
+/** Commands that fail if the cluster is not as expected, except for `wait writes LIMIT`. */
 const assertions = new Set(['expect', 'expect-exit', 'check', 'diff', 'wait']);
 
 /** `sections` begins with the text before the first heading. */
@@ -75,7 +76,7 @@ function checkMarks(blocks: readonly BlockPart[], mistakes: MistakeList): void {
     );
 
   const after = blocks.slice(fixAt).flatMap(({ block }) => (block.mark === 'set-up' ? block.commands : []));
-  if (!after.some(({ words }) => assertions.has(words[0]!)))
+  if (!after.some(({ words }) => assertions.has(words[0]!) && findWritesLimit(words) === null))
     mistakes.add(
       fix.line,
       'Nothing is expected after the fix, outside the blocks that are marked: without the fix the lab must fail.',

@@ -20,7 +20,8 @@ const negation = /^(?:[$%] +)?! /;
 const quotedExpect =
   /\bexpect +(?:--\S+ +\S+ +)*(?:['‘](?=[^'"]*?(?:[=<>$]|\w\.\w))|["“](?=[^'"]*?(?:\$\w|[a-z]\.[a-z]|\w\[))|(?<!\b(?:I|you|we|they|would|might|may|to) expect +)["“](?=[^'"]*?[=<>]))(?:.*['"’”])?/i;
 
-const waitForm = String.raw`wait +(?:${Object.keys(conditions).join('|')})(?: +(?:n\d|@|leader|follower)[\w-]*)*`;
+/** `wait writes` with a limit cannot fail, so it is no check. */
+const waitForm = String.raw`wait +(?:${Object.keys(conditions).join('|')}|writes(?! +\d))(?: +(?:n\d|@|leader|follower)[\w-]*)*`;
 
 /** The other checks, from their name to the end of the line. */
 const checkForms = [

@@ -1,6 +1,7 @@
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { joinLines } from '../../cli/join-lines.ts';
 import { readCommandLine, type LineMistake, type TypedCommand } from '../../cli/read-line.ts';
+import { readSleep } from '../../cli/sleep.ts';
 import type { CommandLine, MarkFlaw } from '../lab.ts';
 import type { MistakeList } from './mistake.ts';
 import { findMarkFlaw, readComments } from './step-marks.ts';
@@ -8,7 +9,6 @@ import { respellNames } from '../../commands/respell-names.ts';
 
 /** Lines that the author of a shell script writes out of habit, and what a lab has instead. */
 const shellHabits: readonly (readonly [line: RegExp, advice: string])[] = [
-  [/^\s*(sleep\s|wait\s+\d)/, 'It does not sleep, but waits for a condition, such as `wait caught-up`.'],
   [/^\s*set -[euxo]+(\s|$)/, 'It stops at the first command that fails, so leave this line out.'],
   [/^\s*(export|unset) REPLAB_CLUSTER\b/, 'It has a cluster of its own, so leave this line out.'],
 ];
@@ -83,7 +83,17 @@ function readLabLine(line: string): TypedCommand | LineMistake {
   if (habit !== undefined) return { why: `A lab is not a shell script. ${habit[1]}` };
 
   const read = readCommandLine(line, { allowNegation: true });
-  if ('why' in read || read.words.length > 0) return read;
+  if ('why' in read) return read;
+
+  const [name, operand = ''] = read.words;
+  if (name === 'wait' && /^\d/.test(operand))
+    return {
+      why: `\`wait\` takes a condition, such as \`caught-up\`. To let time pass, write \`sleep ${operand}\`.`,
+    };
+  const sleep = readSleep(read);
+  if (sleep !== null && 'why' in sleep) return sleep;
+  if (name !== undefined) return read;
+
   const prefix = line.replace(read.comment, '').trim();
   return prefix === '' ? read : { why: `A command is missing after ${prefix}.` };
 }

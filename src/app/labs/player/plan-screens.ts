@@ -190,7 +190,7 @@ class ScreenCutter {
     const name = nameOfCommand(command);
     const isTold = sentence !== '' || marks?.point !== undefined;
     const isHelper =
-      name === 'wait' || name === 'down' || (name === 'status' && keptNames(command).length > 0);
+      ['wait', 'sleep', 'down'].includes(name) || (name === 'status' && keptNames(command).length > 0);
     const isFolded = name === 'expect' || (isHelper && !isTold && marks?.output === undefined);
     if (name === 'down' && isFolded) return this.#addSetUp(command);
     if (this.#isNewStep(command, isFolded, isTold)) this.#beginStep();

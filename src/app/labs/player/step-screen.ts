@@ -66,7 +66,7 @@ export function findStartLine({ items, pictureLine }: StepScreen): number | null
   const shown = own.findIndex(({ isFolded }, i) => i > start && !isFolded);
   const hasSetUp = own
     .slice(0, shown)
-    .some(({ command }) => !['wait', 'expect', 'status', 'down'].includes(nameOfCommand(command)));
+    .some(({ command }) => !['wait', 'sleep', 'expect', 'status', 'down'].includes(nameOfCommand(command)));
   return shown > 0 && hasSetUp ? own[shown - 1]!.command.line : null;
 }
 

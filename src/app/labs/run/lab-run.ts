@@ -40,6 +40,7 @@ import type { ModeFields } from '../../../replication/status/observer.ts';
 import { findKind } from '../../../engines/engines.ts';
 import { resolveOptionPath } from '../../commands/shared/mode-options.ts';
 import { readCommandLine } from '../../cli/read-line.ts';
+import { readSleep } from '../../cli/sleep.ts';
 import { lineRefusal } from '../parse/line-refusal.ts';
 import { respellNames } from '../../commands/respell-names.ts';
 import { readEvent, type StoredEvent } from '../../../model/event.ts';
@@ -131,8 +132,16 @@ export class LabRun {
     });
   }
 
-  async command(line: CommandLine, mark: BlockMark | null = null): Promise<LabStep> {
+  /** `signal` ends a `sleep` early. A command is ended through `invoke`. */
+  async command(
+    line: CommandLine,
+    mark: BlockMark | null = null,
+    signal = this.#settings.signal,
+  ): Promise<LabStep> {
     this.#hasBegun = true;
+    const sleep = readSleep(line);
+    if (sleep !== null && 'ms' in sleep) return await this.#sleep(line, mark, sleep.ms, signal);
+
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
     else if (this.#faults.watchesLinks()) this.#faults.recordSnapshot(await this.#readSnapshot());
     // A command hears only of a signal that comes after its start, so it must not start after one.
@@ -167,6 +176,28 @@ export class LabRun {
       document: invoked.document,
       ...(line.negated && verdict === 'passed' && { failure: describeFailure(invoked, dir) }),
       ...(this.#busy.mayDependOnTime(line, invoked) && this.#busy.noteOn(verdict, listCheckedFields(line))),
+    });
+  }
+
+  /** A sleep has no result, so `last` stays that of the command before it. */
+  async #sleep(
+    { line, text, comment }: CommandLine,
+    mark: BlockMark | null,
+    ms: number,
+    signal: AbortSignal | undefined,
+  ): Promise<LabStep> {
+    const began = performance.now();
+    const isOver = await wait(ms, true, { signal }).catch(() => false);
+    return this.#transcript.addCommand({
+      ...noStep,
+      line,
+      text,
+      comment,
+      mark,
+      verdict: isOver ? 'passed' : 'interrupted',
+      exit: isOver ? exitCodes.ok : exitCodes.interrupted,
+      ms: Math.round(performance.now() - began),
+      said: '',
     });
   }
 
@@ -450,6 +481,8 @@ export function readTypedLine(
   const read = readCommandLine(line);
   if ('why' in read) return read;
   const words = respellNames(read.words);
+  if (words[0] === 'sleep')
+    return { why: '`sleep` is for scripts. Here the cluster runs on while you wait.' };
   const why = words[0] === 'help' ? null : lineRefusal(words);
   return why === null ? { words } : { why };
 }

@@ -325,7 +325,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
 
   /** Waits until the condition is true. Throws ReplabError `timeout`, which says what was missing. */
   wait(
-    condition: ConditionName,
+    condition: ConditionName | 'writes',
     options: { readonly shard?: number; readonly timeout?: Duration } = {},
   ): Promise<Ran> {
     return this.run(['wait', condition, ...optionWords(options)]);

@@ -47,6 +47,16 @@ export const loadErrors = {
       facts.names ? `These loads are running: ${facts.names}.` : 'All loads have ended, or none was started.',
     fix: (facts) => `\`replab load${clusterFlag(facts)} ls\` lists all loads, also those that have ended.`,
   }),
+  'no-writing-load': defineError<'id' | 'hasEnded'>({
+    exit: notFound,
+    what: (facts) =>
+      facts.id
+        ? `Load ${facts.id} ${facts.hasEnded ? 'ended during the wait' : 'only reads'}.`
+        : `No load is running on ${facts.cluster}.`,
+    why: '`wait writes` waits for the writes of a running load.',
+    fix: (facts) =>
+      `Start one that writes until it is stopped: \`replab load${clusterFlag(facts)} register --background\`.`,
+  }),
   'load-running': defineError<'id'>({
     exit: refused,
     what: (facts) => `Load ${facts.id} is still running.`,
