@@ -137,3 +137,31 @@ describe('load --background', () => {
     });
   });
 });
+
+describe('wait writes', () => {
+  test('an outage is a result with a limit, and a timeout without one', async () => {
+    const own = await cluster('--nodes', '1');
+    await inBackground(own, 'register', '--rate', '50/s');
+    expect(await own.json('wait', 'writes')).toMatchObject({ recovered: true, load: 'l1' });
+
+    await own.ok('kill', 'n1');
+    expect(await own.json('wait', 'writes', '100ms')).toMatchObject({ recovered: false });
+    expect(await own.ok('wait', 'writes', '100ms')).toBe('no write was acknowledged within 100ms\n');
+    expect(await own.say(['wait', 'writes', '--timeout', '200ms'])).toMatchObject({ exit: 5 });
+
+    await own.ok('start', 'n1');
+    expect(await own.json('wait', 'writes', '1m')).toMatchObject({ recovered: true });
+  });
+
+  test('needs a load that writes until the wait is over', async () => {
+    const own = await cluster('--nodes', '1');
+    const refusal = (text: string) => ({ exit: 4, stderr: expect.stringContaining(text) });
+    expect(await own.say(['wait', 'writes'])).toMatchObject(refusal('--background'));
+    await inBackground(own, 'register', '--rate', '50/s', '--reads', '100%');
+    expect(await own.say(['wait', 'writes'])).toMatchObject(refusal('l1 only reads'));
+
+    await inBackground(own, 'register', '--rate', '50/s', '--for', '2s');
+    await own.ok('kill', 'n1');
+    expect(await own.say(['wait', 'writes', '1m'])).toMatchObject({ exit: 4 });
+  });
+});

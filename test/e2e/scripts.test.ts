@@ -40,7 +40,7 @@ test('`kill follower` kills one node, and `start follower` does not pass for its
 });
 
 test('an invalid script lists all its mistakes', async () => {
-  save({ 'slips.replab': ['up', 'sleep 1', 'expect last.value = 1'] });
+  save({ 'slips.replab': ['up', 'sleep soon', 'expect last.value = 1'] });
   const { exit, stderr } = await shell().say(['lab', 'run', 'slips.replab']);
   expect(exit).toBe(3);
   expect(stderr).toMatch(
@@ -61,4 +61,19 @@ test('it warns if a lab has the name of a folder of scripts, and if it passes wi
   const { stderr } = await shell().say(['lab', 'run', 'suite', '--without-fix']);
   expect(stderr).toContain('For your folder, write suite/');
   expect(stderr).toContain('suite passes without a fix');
+});
+
+test('`sleep` is a step that takes its time, and leaves `last` as it was', async () => {
+  save({ 'nap.replab': ['up --nodes 1', 'put x 1', 'get x', 'sleep 0.2', `expect 'last.value = "1"'`] });
+  const { verdict, labs } = await runJson(shell(), 'nap.replab');
+  expect(verdict).toBe('passed');
+  expect(labs[0].steps[3]).toMatchObject({ text: 'sleep 0.2', verdict: 'passed', exit: 0 });
+  expect(labs[0].steps[3].ms).toBeGreaterThanOrEqual(195);
+});
+
+test('a bad limit of `wait writes` is found before the script runs', async () => {
+  save({ 'limit.replab': ['up', 'wait --timeout 5s writes', 'wait writes --save w 12'] });
+  const { exit, stderr } = await shell().say(['lab', 'run', 'limit.replab']);
+  expect(exit).toBe(3);
+  expect(stderr).toMatch(/limit\.replab:3 is not valid.*a duration such as/s);
 });

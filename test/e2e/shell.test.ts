@@ -30,6 +30,11 @@ describe('a script on standard input', () => {
     expect(await own.ok('get', 'x')).toBe('2\n');
   });
 
+  test('sleep needs no cluster, and cannot be expected to fail', async () => {
+    expect(await run(shell(), ['sleep 10ms', 'sleep .01'])).toMatchObject({ exit: 0, stdout: '' });
+    expect(await run(shell(), ['! sleep 1'])).toMatchObject({ exit: 3 });
+  });
+
   test('--keep-going runs them all, and still says that one failed', async () => {
     const own = await reused('--nodes', '1');
     const ran = await run(own, ['nonsense', 'put x 3', 'get x --read n9'], '--keep-going');

@@ -35,7 +35,9 @@ interface HistoryLine {
 const pollMs = 20;
 /** The supervisor is asked whether the load still runs only once in this many polls. */
 const pollsPerRequest = 10;
-const maxLineBytes = 1_000_000;
+const maxHeaderBytes = 1_000_000;
+/** Reading starts this far before the end, because writes may have begun since the wait did. */
+const recentBytes = 65_536;
 
 /** Follows the newest load that writes. Throws `no-writing-load` if there is none, or if it ends first. */
 export async function waitForWrites(
@@ -51,10 +53,15 @@ export async function waitForWrites(
     throw new ReplabError('no-writing-load', { cluster: cluster.name, id: loads.at(-1)?.id ?? null });
 
   const { id, plan } = load;
-  const listWaiting = followWrites(paths.history(cluster.dir, id), plan, sinceMs);
+  const path = paths.history(cluster.dir, id);
+  const listWaiting = followWrites(path, plan, sinceMs);
   const requireRunning = async (): Promise<void> => {
-    if ((await cluster.request('loads', {})).loads.some((running) => running.id === id)) return;
-    if (listWaiting().length > 0)
+    const isListed = (await cluster.request('loads', {})).loads.some((running) => running.id === id);
+    // After `--for`, a load writes no more, but is still listed while it waits to make its final reads.
+    const isOver =
+      plan.forMs !== null &&
+      recordingMs() > (openHistory(path)?.beganMs ?? Infinity) + plan.forMs + plan.withinMs;
+    if ((!isListed || isOver) && listWaiting().length > 0)
       throw new ReplabError('no-writing-load', { cluster: cluster.name, id, hasEnded: true });
   };
   const poll = async (round: number): Promise<boolean> => {
@@ -107,11 +114,11 @@ export function followWrites(
   };
 }
 
-/** When the load began, and where the last whole line of its history ends. Null until the load has written the header. */
+/** When the load began, and where the recent lines of its history begin. Null until the load has written the header. */
 function openHistory(path: string): { readonly beganMs: number; offset: number } | null {
   if (!statSync(path, { throwIfNoEntry: false })?.size) return null;
-  const head = readFilePart(path, maxLineBytes, () => 0).bytes;
+  const head = readFilePart(path, maxHeaderBytes, () => 0).bytes;
   const { beganMs } = JSON.parse(head.toString('utf8', 0, head.indexOf('\n'))) as { beganMs: number };
-  const { bytes, start } = readFileEnd(path, 0, maxLineBytes);
-  return { beganMs, offset: start + bytes.lastIndexOf('\n') + 1 };
+  const { bytes, start } = readFileEnd(path, 0, recentBytes);
+  return { beganMs, offset: start + bytes.indexOf('\n') + 1 };
 }

@@ -31,6 +31,10 @@ describe.for(labNames(ownLabs()))('%s', (name) => {
       expect(JSON.stringify(section.parts), `line ${section.line}`).toContain('{{');
   });
 
+  test('waits for conditions, and never sleeps', () => {
+    expect(lab.source).not.toMatch(/^sleep [\d.]/m);
+  });
+
   test('begins in a mode whose labs a test runs', () => {
     const file = `test/e2e/own-labs/${lab.front.modes[0]}.test.ts`;
     expect(existsSync(join(root, file)), file).toBe(true);

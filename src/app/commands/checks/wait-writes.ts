@@ -27,7 +27,7 @@ export async function runWaitWrites(context: Context, operands: readonly string[
 
     return {
       kind: 'document',
-      json: { schema: 'replab.wait/1', cluster: cluster.name, condition: 'writes', ...result },
+      json: { schema: 'replab.wait-writes/1', cluster: cluster.name, condition: 'writes', ...result },
       text: (style) =>
         recovered
           ? `writes are acknowledged ${style.dim(`after ${formatDuration(waitedMs)}`)}`
