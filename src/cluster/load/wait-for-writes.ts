@@ -62,7 +62,7 @@ export async function waitForWrites(
       plan.forMs !== null &&
       recordingMs() > (openHistory(path)?.beganMs ?? Infinity) + plan.forMs + plan.withinMs;
     if ((!isListed || isOver) && listWaiting().length > 0)
-      throw new ReplabError('no-writing-load', { cluster: cluster.name, id, hasEnded: true });
+      throw new ReplabError('no-writing-load', { cluster: cluster.name, id, isEnded: true });
   };
   const poll = async (round: number): Promise<boolean> => {
     if (round % pollsPerRequest === 0) await requireRunning();

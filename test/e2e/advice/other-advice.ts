@@ -70,7 +70,7 @@ export const loadAdvice: Readonly<Record<keyof typeof loadErrors, Advice>> = {
   'no-such-run': [{ line: 'watch --once --replay c9', then: ['watch --once --replay c1'] }],
   'several-loads': [{ before: [background, background], line: 'load stop' }],
   'no-such-load': [{ before: [brief], line: 'load stop l9', then: ['load stop l1'] }],
-  'no-writing-load': [{ up: oneNode, line: 'wait writes' }],
+  'no-writing-load': [{ up: null, before: ['up -q --nodes 1'], line: 'wait writes' }],
   'load-running': [{ up: oneNode, before: [background], line: 'check' }],
   'load-lost': [{ up: null, before: killLoad, line: 'load stop l1', then: ['status'] }],
   'too-many-clients': canLimit

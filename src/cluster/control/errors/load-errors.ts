@@ -47,11 +47,11 @@ export const loadErrors = {
       facts.names ? `These loads are running: ${facts.names}.` : 'All loads have ended, or none was started.',
     fix: (facts) => `\`replab load${clusterFlag(facts)} ls\` lists all loads, also those that have ended.`,
   }),
-  'no-writing-load': defineError<'id' | 'hasEnded'>({
+  'no-writing-load': defineError<'id' | 'isEnded'>({
     exit: notFound,
     what: (facts) =>
       facts.id
-        ? `Load ${facts.id} ${facts.hasEnded ? 'ended during the wait' : 'only reads'}.`
+        ? `Load ${facts.id} ${facts.isEnded ? 'ended during the wait' : 'only reads'}.`
         : `No load is running on ${facts.cluster}.`,
     why: '`wait writes` waits for the writes of a running load.',
     fix: (facts) =>
