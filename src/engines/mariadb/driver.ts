@@ -6,16 +6,16 @@ import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
 import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { WriteOp } from '../../replication/requests/request.ts';
-import { MysqlConnection } from '../mysql-family/connection.ts';
-import { FamilyDriver, type WriteWatch } from '../mysql-family/driver.ts';
+import { MysqlConnection, type MysqlAnswer } from '../mysql-family/connection.ts';
+import { FamilyDriver } from '../mysql-family/driver.ts';
 import { isOff } from '../mysql-family/sql-text.ts';
 import { liftMysqlRowLimit } from '../mysql-family/tables.ts';
+import type { WriteWatch } from '../mysql-family/watched-write.ts';
 import { readMariaLog } from './binlog.ts';
 import { findLastGtid } from './gtid.ts';
 
 /** `gtid_binlog_pos` grows before a transaction becomes visible, so it covers all that a read has seen. */
-const selectPositions =
-  'SELECT @@gtid_domain_id, @@gtid_binlog_pos, @@gtid_slave_pos, @@last_gtid, @@read_only';
+const selectPositions = 'SELECT @@gtid_domain_id, @@gtid_binlog_pos, @@gtid_slave_pos, @@last_gtid';
 /** With LIKE, the server computes only the variables that match; with WHERE it computes all. */
 const showSemiSync = ['no_tx', 'status'].map(
   (name) => `SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_${name}'`,
@@ -41,12 +41,19 @@ interface SessionState {
   /** The last transaction that this session has logged. */
   readonly lastGtid: unknown;
   readonly end: LogPoint | null;
-  readonly isReadOnly: boolean;
   /** Whether semi-synchronous replication is ON, and the number of commits that no follower has acknowledged. */
   readonly semiSync: string;
 }
 
+/** Takes the results of `selectPositions`, and of `showSemiSync` if it has followed. */
+function toSessionState([positions, ...status]: readonly MysqlAnswer[]): SessionState {
+  const [domain, logged, applied, lastGtid] = positions!.rows[0]!;
+  const semiSync = status.flatMap(({ rows }) => rows).join();
+  return { domain, lastGtid, end: toPoint(domain, logged, applied), semiSync };
+}
+
 class MariaDriver extends FamilyDriver {
+  protected readonly selectReadPoint = selectPositions;
   readonly #hasSnapshotIsolation: boolean;
 
   constructor(connection: MysqlConnection, hasSnapshotIsolation: boolean) {
@@ -67,51 +74,29 @@ class MariaDriver extends FamilyDriver {
     return readMariaLog(this.connection, range);
   }
 
-  protected async findReadPoint(first: string): Promise<LogPoint | null> {
-    const [row] = await this.connection.readRows(`${first} ${selectPositions}`);
-    const [domain, logged, applied] = row!;
-    return toPoint(domain, logged, applied);
+  protected findReadPoint(answers: readonly MysqlAnswer[]): Promise<LogPoint | null> {
+    return Promise.resolve(toSessionState(answers).end);
   }
 
-  protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
-    // Snapshot isolation, which is on in 11.8, would fail a concurrent `incr` or `cas` that has waited for a lock. READ
-    // COMMITTED would avoid that too, but does not work with a statement log. The SQL of users keeps the server's setting.
-    const isolate = (value: string): string =>
-      this.#hasSnapshotIsolation && op.kind !== 'sql' ? `, innodb_snapshot_isolation = ${value}` : '';
-    const before = await this.#observe(`SET autocommit = 0${isolate('OFF')}`, isSemiSync);
+  protected watchWrite(op: WriteOp, isSemiSync: boolean): WriteWatch {
     return {
-      isReadOnly: before.isReadOnly,
-      end: async () => {
-        const after = await this.#observe(`ROLLBACK; SET autocommit = 1${isolate('DEFAULT')}`, isSemiSync);
+      observe: [selectPositions, ...(isSemiSync ? showSemiSync : [])],
+      // Snapshot isolation, which is on in 11.8, would fail a concurrent `incr` or `cas` that has waited for a lock. READ
+      // COMMITTED would avoid that too, but does not work with a statement log. The SQL of users keeps the server's setting.
+      turnsOff: this.#hasSnapshotIsolation && op.kind !== 'sql' ? 'innodb_snapshot_isolation' : undefined,
+      compare: (answersBefore, answersAfter) => {
+        const before = toSessionState(answersBefore);
+        const after = toSessionState(answersAfter);
         const hasLogged = after.lastGtid !== before.lastGtid;
         const point = hasLogged ? toPoint(after.domain, after.lastGtid) : after.end;
-        return {
+        return Promise.resolve({
           hasLogged,
           point,
           // The GTID is that of the write itself.
           floor: hasLogged && point !== null ? point.offset - 1 : undefined,
           hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
-        };
+        });
       },
-    };
-  }
-
-  /** Runs `first`, and reads the state in the same request. */
-  async #observe(first: string, isSemiSync: boolean): Promise<SessionState> {
-    const answers = await this.connection.ask(
-      [first, ...(isSemiSync ? showSemiSync : []), selectPositions].join(';'),
-    );
-    const [domain, logged, applied, lastGtid, readOnly] = answers.at(-1)!.rows[0]!;
-    const semiSync = answers
-      .slice(0, -1)
-      .flatMap(({ rows }) => rows)
-      .join();
-    return {
-      domain,
-      lastGtid,
-      end: toPoint(domain, logged, applied),
-      isReadOnly: !isOff(readOnly),
-      semiSync,
     };
   }
 }

@@ -122,10 +122,31 @@ export class MysqlConnection {
     });
   }
 
-  /** Gives each row to `take`, with the index of its query, and keeps none. It resolves only after the last row. */
+  /** Like `ask`, but it keeps the results before a refused statement. A query that fails midway leaves a partial result. */
+  async askUntilError(sql: string): Promise<{ answers: readonly MysqlAnswer[]; error: MysqlError | null }> {
+    const answers: MysqlAnswer[] = [];
+    let rows: unknown[][] = [];
+    const take = (row: unknown): void => {
+      if (Array.isArray(row)) rows.push(row);
+      else answers[answers.length - 1] = toSummary(row as ResultSetHeader);
+    };
+    try {
+      await this.stream(sql, take, (fields) => answers.push({ fields, rows: (rows = []), changed: 0 }));
+      return { answers, error: null };
+    } catch (error) {
+      if (error instanceof MysqlError) return { answers, error };
+      throw error;
+    }
+  }
+
+  /**
+   * Gives each row to `take`, with the index of its query, and keeps none. It resolves only after the last row.
+   * `begin` is called at the start of each result, also of an empty one.
+   */
   stream(
     sql: string,
     take: (row: readonly unknown[], fields: MysqlAnswer['fields'], query: number) => void,
+    begin?: (fields: MysqlAnswer['fields']) => void,
   ): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) return reject(this.#ending);
@@ -137,6 +158,7 @@ export class MysqlConnection {
         .on('fields', (all: unknown) => {
           fields = all as MysqlAnswer['fields'];
           answered += 1;
+          begin?.(fields);
         })
         .on('result', (row: unknown) => take(row as readonly unknown[], fields, answered - 1))
         .on('error', (error) => this.#fail(error, reject, answered))
@@ -219,10 +241,12 @@ function listAnswers(results: unknown, fields: unknown): readonly MysqlAnswer[] 
   const allFields = (areSeveral ? fields : [fields]) as readonly (FieldPacket[] | undefined)[];
   const allResults = (areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[];
   return allResults.map((result, i) =>
-    Array.isArray(result)
-      ? { fields: allFields[i] ?? [], rows: result, changed: 0 }
-      : { fields: [], rows: [], changed: result.affectedRows, warnings: result.warningStatus },
+    Array.isArray(result) ? { fields: allFields[i] ?? [], rows: result, changed: 0 } : toSummary(result),
   );
+}
+
+function toSummary({ affectedRows, warningStatus }: ResultSetHeader): MysqlAnswer {
+  return { fields: [], rows: [], changed: affectedRows, warnings: warningStatus };
 }
 
 export function nameColumns({ fields, rows }: MysqlAnswer): readonly MysqlRecord[] {

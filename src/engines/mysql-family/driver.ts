@@ -10,12 +10,14 @@ import type { LogPoint } from '../../replication/log/log-point.ts';
 import {
   isWrite,
   readsState,
+  type KeyWriteOp,
   type Op,
   type ReadOp,
   type Result,
+  type StateReadOp,
   type WriteOp,
 } from '../../replication/requests/request.ts';
-import type { OrRefused, Refused } from '../../replication/sql/tables.ts';
+import type { OrRefused, Refused, SqlWriteOp } from '../../replication/sql/tables.ts';
 import type {
   Driver,
   DriverContext,
@@ -24,12 +26,13 @@ import type {
   LogRange,
 } from '../../cluster/servers/driver.ts';
 import type { ReadTable, ScanRequest } from '../../cluster/servers/drivers/table-scan.ts';
-import { MysqlError, type MysqlConnection } from './connection.ts';
+import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
 import { readMysqlData, scanMysqlTables } from './contents.ts';
-import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
+import { planMysqlRead, planMysqlWrite } from './keys.ts';
 import { runMysqlSql } from './run-sql.ts';
 import { readMysqlStoredData } from './stored-data.ts';
 import { createKeyTable, hasKeyTable, listMysqlTables } from './tables.ts';
+import { WatchedWrite, type WriteWatch } from './watched-write.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 
 type Effect = OrRefused<{ readonly result: Result }>;
@@ -52,24 +55,6 @@ function toRefusal(error: unknown): Refused {
     : { ok: false, code: 'sql-error', detail: error.message };
 }
 
-/** The state of a session just before a write, which has turned autocommit off. */
-export interface WriteWatch {
-  readonly isReadOnly: boolean;
-  /** Rolls back what is still open, and turns autocommit on again. */
-  end(hasCommitted: boolean): Promise<{
-    /** The write has added a transaction to the binary log. */
-    readonly hasLogged: boolean;
-    readonly point: LogPoint | null;
-    /** An offset that the log had reached before the write's transaction. */
-    readonly floor: number | undefined;
-    /**
-     * The commit has waited for its followers. A client is not told when semi-synchronous replication falls back to
-     * asynchronous, so this is true only if the server has counted no unacknowledged commit meanwhile.
-     */
-    readonly hasWaited: boolean;
-  }>;
-}
-
 export abstract class FamilyDriver implements Driver {
   protected readonly connection: MysqlConnection;
   /** The deadline of the operation that runs. */
@@ -81,15 +66,17 @@ export abstract class FamilyDriver implements Driver {
 
   abstract locate(): ReturnType<Driver['locate']>;
   abstract readLog(range: LogRange): ReturnType<Driver['readLog']>;
-  /** A point that covers all that the session has read. `first`: statements to send before, each with its semicolon. */
-  protected abstract findReadPoint(first: string): Promise<LogPoint | null>;
-  /** Without autocommit, a new transaction begins after each statement that commits by itself, as CREATE TABLE does. */
-  protected abstract watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch>;
+  /** The statements that follow a read in the same request, and whose results `findReadPoint` takes. */
+  protected abstract readonly selectReadPoint: string;
+  /** A point that covers all that the session has read. */
+  protected abstract findReadPoint(answers: readonly MysqlAnswer[]): Promise<LogPoint | null>;
+  protected abstract watchWrite(op: WriteOp, isSemiSync: boolean): WriteWatch;
 
   run(op: Op, context: DriverContext): Promise<DriverOutcome> {
     if (op.kind === 'copies') return Promise.resolve({ type: 'refused', code: 'unsupported' });
     this.#sqlEndMs = context.sqlEndMs ?? Infinity;
-    return isWrite(op) ? this.#write(op, context) : this.#read(op);
+    if (isWrite(op)) return this.#write(op, context);
+    return readsState(op) ? this.#readKeys(op) : this.#read(op);
   }
 
   async readContents(isAttached = false, readTable?: ReadTable): Promise<EngineContents> {
@@ -119,15 +106,25 @@ export abstract class FamilyDriver implements Driver {
     this.connection.close();
   }
 
+  async #readKeys(op: StateReadOp): Promise<DriverOutcome> {
+    const { sql, toResult } = planMysqlRead(op);
+    const { answers, error } = await this.connection.askUntilError(`${sql}; ${this.selectReadPoint}`);
+    if (error !== null) return refuse(toRefusal(error));
+    return this.#finishRead(toResult(answers[0]!.rows), answers.slice(1));
+  }
+
   async #read(op: ReadOp): Promise<DriverOutcome> {
     const effect = await this.#runRead(op).catch(toRefusal);
-    const point = await this.findReadPoint(op.kind === 'query' ? 'ROLLBACK;' : '');
-    if (!effect.ok) return refuse(effect);
-    return point === null ? noData : { type: 'ok', result: effect.result, point, copies: 1 };
+    const [, ...answers] = await this.connection.ask(`ROLLBACK; ${this.selectReadPoint}`);
+    return effect.ok ? this.#finishRead(effect.result, answers) : refuse(effect);
+  }
+
+  async #finishRead(result: Result, pointAnswers: readonly MysqlAnswer[]): Promise<DriverOutcome> {
+    const point = await this.findReadPoint(pointAnswers);
+    return point === null ? noData : { type: 'ok', result, point, copies: 1 };
   }
 
   async #runRead(op: ReadOp): Promise<Effect> {
-    if (readsState(op)) return { ok: true, result: await readMysqlKeys(this.connection, op) };
     if (op.kind === 'tables') return { ok: true, result: await listMysqlTables(this.connection) };
     if (op.kind !== 'query') return { ok: false, code: 'unsupported' };
     await this.connection.ask('START TRANSACTION READ ONLY');
@@ -156,34 +153,26 @@ export abstract class FamilyDriver implements Driver {
   }
 
   async #transact(op: WriteOp, followers: number): Promise<DriverOutcome> {
-    const watch = await this.watchWrite(op, followers > 0);
-    const effect = watch.isReadOnly
-      ? ({ ok: false, code: 'not-leader' } as const)
-      : await this.#commit(op).catch(toRefusal);
-    const { hasLogged, point, floor, hasWaited } = await watch.end(effect.ok);
-    if (!effect.ok && !hasLogged) return refuse(effect);
+    const write = new WatchedWrite(this.connection, this.watchWrite(op, followers > 0));
+    const effect = await this.#commit(op, write).catch(toRefusal);
+    const trace = await write.end();
+    if (!effect.ok && trace?.hasLogged !== true) return refuse(effect);
     if (!effect.ok)
       return {
         type: 'unknown',
         code: 'partly-done',
         detail: effect.detail ?? 'the server stopped taking writes',
       };
+    const { hasLogged, point, floor, hasWaited } = trace!;
     const copies = hasLogged && hasWaited ? followers + 1 : 1;
     return point === null ? noData : { type: 'ok', result: effect.result, point, floor, copies };
   }
 
   /** Runs the write and commits. A write of keys is repeated if it has lost a race with another client. */
-  async #commit(op: WriteOp): Promise<Effect> {
+  async #commit(op: WriteOp, write: WatchedWrite): Promise<Effect> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const effect = await (op.kind === 'sql'
-          ? runMysqlSql(this.connection, op, this.#sqlEndMs)
-          : writeMysqlKeys(this.connection, op));
-        if (!effect.ok) return effect;
-        if (op.kind === 'sql' && op.holdMs !== undefined)
-          await this.connection.ask(`DO SLEEP(${op.holdMs / 1000})`);
-        await this.connection.ask('COMMIT');
-        return effect;
+        return await (op.kind === 'sql' ? this.#commitSql(op, write) : commitKeys(op, write));
       } catch (error) {
         const errno = error instanceof MysqlError ? error.errno : null;
         // The transaction may be in the binary log already, so this is no refusal.
@@ -195,4 +184,20 @@ export abstract class FamilyDriver implements Driver {
       }
     }
   }
+
+  async #commitSql(op: SqlWriteOp, write: WatchedWrite): Promise<Effect> {
+    // The user's SQL may give any number of results, so it shares no request with the observations.
+    await write.ask();
+    const effect = await runMysqlSql(this.connection, op, this.#sqlEndMs);
+    if (!effect.ok) return effect;
+    if (op.holdMs !== undefined) await write.ask(`DO SLEEP(${op.holdMs / 1000})`);
+    await write.commit([]);
+    return effect;
+  }
+}
+
+async function commitKeys(op: KeyWriteOp, write: WatchedWrite): Promise<Effect> {
+  const plan = await planMysqlWrite(op, async (sql) => (await write.ask(sql))[0]!.rows);
+  if (plan.ok) await write.commit(plan.statements);
+  return plan;
 }

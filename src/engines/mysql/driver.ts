@@ -7,12 +7,13 @@ import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.
 import { parseGtidSet } from '../../replication/log/gtid-set.ts';
 import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { WriteOp } from '../../replication/requests/request.ts';
-import { MysqlConnection, nameColumns } from '../mysql-family/connection.ts';
-import { FamilyDriver, type WriteWatch } from '../mysql-family/driver.ts';
+import { MysqlConnection, nameColumns, type MysqlAnswer } from '../mysql-family/connection.ts';
+import { FamilyDriver } from '../mysql-family/driver.ts';
 import { isOff, splitMysqlStatements } from '../mysql-family/sql-text.ts';
 import { liftMysqlRowLimit } from '../mysql-family/tables.ts';
+import type { WriteWatch } from '../mysql-family/watched-write.ts';
 import { readMysqlLog } from './binlog.ts';
-import { findLogEnd, findWriter, isForeign, listMarks } from './lineage.ts';
+import { findLogEnd, findOffset, findWriter, isForeign, listMarks } from './lineage.ts';
 
 const selectState = 'SELECT @@gtid_executed, @@server_uuid, @@read_only';
 /** `no_tx` counts the commits that no follower has acknowledged, and `wait_sessions` those that wait now. */
@@ -29,12 +30,15 @@ export const openMysqlDriver: OpenDriver = async (endpoint, signal) => {
 };
 
 interface ServerState {
-  readonly executed: string;
   readonly point: LogPoint | null;
   readonly isReadOnly: boolean;
 }
 
 class MysqlDriver extends FamilyDriver {
+  /** Collecting the status variables is slow, and the condition spares it while no commit runs. */
+  protected readonly selectReadPoint = `SELECT @@global.gtid_owned;
+    ${showSemiSync('wait_sessions')} AND @@global.gtid_owned <> ''; ${selectState}`;
+
   async locate(): ReturnType<Driver['locate']> {
     const { point, isReadOnly } = await this.#toState((await this.connection.readRows(selectState))[0]!);
     return { leads: !isReadOnly, point };
@@ -49,43 +53,26 @@ class MysqlDriver extends FamilyDriver {
    * so the running commits (`gtid_owned`) count too. They do not count while a commit waits for a semi-synchronous follower:
    * that commit is still invisible, and holds back all later ones.
    */
-  protected async findReadPoint(sqlPrefix: string): Promise<LogPoint | null> {
-    const answers = await this.connection.ask(`${sqlPrefix} SELECT @@global.gtid_owned; ${selectState}`);
-    const running = String(answers.at(-2)!.rows);
-    const state = answers.at(-1)!.rows[0]!;
-    if (running === '') return (await this.#toState(state)).point;
-
-    const [waiting, later] = await this.connection.ask(`${showSemiSync('wait_sessions')}; ${selectState}`);
+  protected async findReadPoint([running, waiting, state]: readonly MysqlAnswer[]): Promise<LogPoint | null> {
     const isCommitWaiting = Number(waiting!.rows[0]?.[1] ?? 0) > 0;
-    return (await this.#toState(later!.rows[0]!, isCommitWaiting ? '' : running)).point;
+    return (await this.#toState(state!.rows[0]!, isCommitWaiting ? '' : String(running!.rows))).point;
   }
 
   /** Compares the server's state before and after a write, to tell whether it was logged, and waited for a follower. */
-  protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
-    const observe = async (sql: string): Promise<ServerState & { semiSync: string; hasWarned: boolean }> => {
-      const answers = await this.connection.ask(
-        [sql, ...(isSemiSync ? [showSemiSync('no_tx', 'status')] : []), selectState].join(';'),
-      );
-      const semiSync = isSemiSync ? answers.at(-2)!.rows.join() : '';
-      return {
-        ...(await this.#toState(answers.at(-1)!.rows[0]!)),
-        semiSync,
-        hasWarned: answers[0]!.warnings !== 0,
-      };
-    };
-    const before = await observe('SET autocommit = 0');
+  protected watchWrite(op: WriteOp, isSemiSync: boolean): WriteWatch {
     return {
-      isReadOnly: before.isReadOnly,
-      end: async (hasCommitted) => {
-        const after = await observe('ROLLBACK; SET autocommit = 1');
-        // The GTID in a reply would not do here, because the reply to a statement that fails has none.
-        // A rollback warns if it has left changes of MyISAM tables.
-        const mayHaveLogged = hasCommitted || after.hasWarned || mayCommitByItself(op);
+      observe: [selectState, ...(isSemiSync ? [showSemiSync('no_tx', 'status')] : [])],
+      compare: async ([before, syncBefore], [after, syncAfter], mayHaveWritten) => {
+        const [executedBefore] = before!.rows[0]!;
+        const [executedAfter] = after!.rows[0]!;
+        const semiSync = syncAfter?.rows.join() ?? '';
         return {
-          hasLogged: mayHaveLogged && after.executed !== before.executed,
-          point: after.point,
-          floor: before.point?.offset,
-          hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
+          // The GTID in a reply would not do here, because the reply to a statement that fails has none.
+          hasLogged:
+            (mayHaveWritten || mayCommitByItself(op)) && String(executedAfter) !== String(executedBefore),
+          point: (await this.#toState(after!.rows[0]!)).point,
+          floor: findOffset(parseGtidSet(executedBefore)),
+          hasWaited: semiSync.includes('ON') && semiSync === syncBefore?.rows.join(),
         };
       },
     };
@@ -95,12 +82,12 @@ class MysqlDriver extends FamilyDriver {
   async #toState([executed, ownUuid, readOnly]: readonly unknown[], more = ''): Promise<ServerState> {
     const set = parseGtidSet(executed, more);
     const uuid = String(ownUuid);
-    const state = { executed: String(executed), isReadOnly: !isOff(readOnly) };
+    const isReadOnly = !isOff(readOnly);
     // On a server that replab did not start, the log does not say who leads. The UUID of its source stands for that.
     const needsWriter = isForeign(uuid) && listMarks(set).length === 0;
     const [channel] = needsWriter ? nameColumns((await this.connection.ask('SHOW REPLICA STATUS'))[0]!) : [];
-    const writer = findWriter(uuid, state.isReadOnly, (column) => channel?.[column]);
-    return { ...state, point: findLogEnd(set, uuid, writer) };
+    const writer = findWriter(uuid, isReadOnly, (column) => channel?.[column]);
+    return { isReadOnly, point: findLogEnd(set, uuid, writer) };
   }
 }
 
