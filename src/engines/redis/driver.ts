@@ -2,7 +2,7 @@
  * Runs replab's operations on one Redis connection. replab's keys are plain keys of Redis.
  * Besides its result, an operation reports a *point* (the replication id and offset that cover it) and `copies` (how many
  * servers are known to have the write). So with `--sync 1`, `put x 1` is `SET x 1`, `INFO replication`, and
- * `WAIT 1 TIMEOUT`. If WAIT counts too few replicas, the outcome is `unknown`, because the master has the write.
+ * `WAIT 1 TIMEOUT`, in one pipeline. If WAIT counts too few replicas, the outcome is `unknown`, because the master has the write.
  */
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { pageOf } from '../../replication/store/read-answer.ts';
@@ -165,11 +165,32 @@ async function write(
   if (!plan.ok) return { type: 'refused', code: plan.code };
 
   // Inside a transaction, INFO would show the offset before the write.
-  const [infoBefore, reply, infoReply] = await connection.send(
-    askPoint,
-    buildWrite(op).map(toRedisBytes),
-    askPoint,
-  );
+  const writing = connection.send(askPoint, buildWrite(op).map(toRedisBytes), askPoint);
+  const needed = countSyncFollowers(context.options, context.members);
+  if (needed === 0) return judgeWrite(op, await writing);
+
+  const timeoutMs = Math.ceil(readRedisMs(context.options, 'write-timeout'));
+  const waiting = connection.send(['WAIT', String(needed), String(timeoutMs)]);
+  // After a failed write, nobody awaits this reply.
+  waiting.catch(() => {});
+  const replies = await writing;
+  // A master runs WAIT even after an error. That must delay neither the refusal nor the next operation.
+  const isReplica = replies[2]!.kind !== 'error' && !isRedisMaster(parseRedisInfo(replies[2]!));
+  if (!isReplica && replies.slice(1).some(({ kind }) => kind === 'error')) connection.close();
+  const written = judgeWrite(op, replies);
+  if (written.type !== 'ok') return written;
+
+  const [waited] = await waiting;
+  const point = written.point!;
+  if (waited!.kind !== 'integer') return { type: 'unknown', code: 'stepped-down', point };
+  const copies = Number(waited!.value) + 1;
+  return copies > needed
+    ? { ...written, copies }
+    : { type: 'unknown', code: 'not-replicated', point, copies };
+}
+
+/** The outcome on the server itself. Throws a `RedisError` if it has refused the write. */
+function judgeWrite(op: RedisWrite, [infoBefore, reply, infoReply]: readonly RespValue[]): DriverOutcome {
   const result = readWritten(op, requireReply(reply!));
   if (infoReply!.kind === 'error')
     return { type: 'unknown', code: 'turn-failed', detail: `Redis answers: ${infoReply!.text}` };
@@ -183,15 +204,7 @@ async function write(
   const point = readRedisPoint(info)!;
   const floor =
     infoBefore!.kind === 'error' ? undefined : readRedisPoint(parseRedisInfo(infoBefore!))?.offset;
-  const needed = countSyncFollowers(context.options, context.members);
-  if (needed === 0) return { type: 'ok', result, point, floor, copies: 1 };
-  const timeoutMs = Math.ceil(readRedisMs(context.options, 'write-timeout'));
-  const [waited] = await connection.send(['WAIT', String(needed), String(timeoutMs)]);
-  if (waited!.kind !== 'integer') return { type: 'unknown', code: 'stepped-down', point };
-  const copies = Number(waited!.value) + 1;
-  return copies > needed
-    ? { type: 'ok', result, point, floor, copies }
-    : { type: 'unknown', code: 'not-replicated', point, copies };
+  return { type: 'ok', result, point, floor, copies: 1 };
 }
 
 function buildWrite(op: RedisWrite): RedisCommand {

@@ -110,6 +110,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', () => {
   test('WAIT gives up, min-replicas refuses, and a failover loses a write that was not waited for', async () => {
     const { ok, say, json } = await redis('--nodes', '2', '--sync', '1', '--write-timeout', longLimit);
     expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
+    await ok('put', 'text', 'a');
     expect((await say(['set', 'sync=n2'])).stderr).toContain('WAIT');
     expect((await say(['set', 'failover=sentinel'])).stderr).toContain('--engine redis');
     await ok('switchover');
@@ -119,6 +120,9 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', () => {
     await ok('set', 'write-timeout=50ms');
     await ok('isolate', 'n1');
     expect((await say(['put', 'unsure', '1', '--json'])).stdout).toContain('"not-replicated"');
+    // The WAIT behind a refused write blocks, but the refusal must not wait for it.
+    await ok('set', `write-timeout=${longLimit}`);
+    expect((await say(['incr', 'text', '--json'])).stdout).toContain('"not-an-integer"');
     await ok('set', 'sync=none');
     await ok('put', 'lost', '1');
     await ok('set', 'min-replicas=1');
