@@ -7,6 +7,7 @@ import { until, atEnd } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
 import { expectCleanDown, expectPauseAndKill, expectVerifiedStart } from './every-mode.ts';
 import { isEngineInstalled } from './installed.ts';
+import { expectOneRoundTrip } from './round-trips.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 import { openCluster } from '../../../src/modes/open-cluster.ts';
 
@@ -224,6 +225,8 @@ for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
     beforeAll(() => expectVerifiedStart(own, engine, flags));
     test('each node shows all its keys, or those with a prefix', () => expectKeysOfEachNode(own));
     test('del, diff, lost and log read a healthy cluster', () => expectLooksAtData(own));
+    if (engine.database !== null)
+      test('a put and a get take one round trip each', () => expectOneRoundTrip(own, engine.database!));
     test('faults hit the traffic between servers and count it, or are refused', () =>
       expectFaultsToCount(own, engine));
     test('a trap takes only the commit of a program, or is refused', () => expectTrapOrRefusal(own, engine));
