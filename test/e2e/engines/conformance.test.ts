@@ -225,8 +225,9 @@ for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
     beforeAll(() => expectVerifiedStart(own, engine, flags));
     test('each node shows all its keys, or those with a prefix', () => expectKeysOfEachNode(own));
     test('del, diff, lost and log read a healthy cluster', () => expectLooksAtData(own));
-    if (engine.database !== null)
-      test('a put and a get take one round trip each', () => expectOneRoundTrip(own, engine.database!));
+    test.runIf(engine.database !== null)('a put and a get take one round trip each', () =>
+      expectOneRoundTrip(own, engine.database!),
+    );
     test('faults hit the traffic between servers and count it, or are refused', () =>
       expectFaultsToCount(own, engine));
     test('a trap takes only the commit of a program, or is refused', () => expectTrapOrRefusal(own, engine));
