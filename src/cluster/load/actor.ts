@@ -46,7 +46,10 @@ export interface CallResult {
 export interface ActorOptions {
   /** The name of the session. */
   readonly as: string;
-  readonly plan: Pick<LoadPlan, 'read' | 'region' | 'regions' | 'guarantee' | 'waitMs' | 'withinMs' | 'levels'>;
+  readonly plan: Pick<
+    LoadPlan,
+    'read' | 'region' | 'regions' | 'guarantee' | 'waitMs' | 'withinMs' | 'levels'
+  >;
   readonly watch: WriteWatch | null;
   /** Its number in the load, from 0. */
   readonly client: number;

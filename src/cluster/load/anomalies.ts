@@ -94,7 +94,9 @@ export function findAnomalies(history: History, { outcomes, finals, findLosses }
   const judgedReads = claims.includes(staleness.name) ? (judgeReads(subject, isTimeUp) ?? []) : [];
   const stale = judgedReads.filter(isStaleForClient);
   const { lostLines, ...losses } =
-    findLosses === undefined ? findCheckedLosses(subject, findingOf(lostWrites), outcomes) : countShownLosses(shown);
+    findLosses === undefined
+      ? findCheckedLosses(subject, findingOf(lostWrites), outcomes)
+      : countShownLosses(shown);
   const anomalies = {
     staleReads: countAnomalies(staleness, 'stale'),
     readsBackwards: countAnomalies(monotonicReads, 'backwards'),

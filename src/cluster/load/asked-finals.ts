@@ -70,7 +70,15 @@ export class FinalAsker {
     const doubt = ending.interrupted.aborted
       ? 'the load was interrupted before its final reads'
       : (this.#difference?.doubt ?? null);
-    const none = { isRepaired: false, isComplete: false, converged: null, logs: [], nodes: [], operations: [], doubt };
+    const none = {
+      isRepaired: false,
+      isComplete: false,
+      converged: null,
+      logs: [],
+      nodes: [],
+      operations: [],
+      doubt,
+    };
     if (doubt !== null) return none;
 
     const readsByNode = await this.#ask((actors, reads) =>

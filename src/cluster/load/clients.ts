@@ -125,7 +125,12 @@ export async function runClients(
   }
 }
 
-async function runSlot(dependencies: LoadDependencies, pace: Pace, slot: Slot, onDone: OnDone): Promise<void> {
+async function runSlot(
+  dependencies: LoadDependencies,
+  pace: Pace,
+  slot: Slot,
+  onDone: OnDone,
+): Promise<void> {
   for (;;) {
     const dueMs = await pace.next(slot.slot);
     if (dueMs === null) return;

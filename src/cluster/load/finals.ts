@@ -98,7 +98,8 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     logs,
     isRepaired,
     isComplete: operations.length > 0 && (cluster.kind.rules.hasCommonLog || isWhole),
-    converged: staysApart && !mustEnd() ? false : judgeConvergence(operations, nodes.length === settled.nodes.length),
+    converged:
+      staysApart && !mustEnd() ? false : judgeConvergence(operations, nodes.length === settled.nodes.length),
     doubt: doubt ?? (knowsNothing ? explainNoneRead(settled) : null),
   };
 }

@@ -58,7 +58,10 @@ function listLostByFinding(finding: Finding | null): readonly Operation[] {
 function listLostByLogs(subject: Subject): readonly Operation[] {
   const positions = logPositionsOf(subject);
   return subject.operations.filter(
-    (write) => write.outcome === 'ok' && subject.steps[write.id]!.some(({ kind }) => kind !== 'read') && positions?.survivalOf(write) === 'lost',
+    (write) =>
+      write.outcome === 'ok' &&
+      subject.steps[write.id]!.some(({ kind }) => kind !== 'read') &&
+      positions?.survivalOf(write) === 'lost',
   );
 }
 

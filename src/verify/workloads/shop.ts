@@ -58,8 +58,8 @@ class Shop implements Generator {
     const readsBefore = Math.floor(step * reads);
     const isRead = Math.floor((step + 1) * reads) > readsBefore;
     if (!isRead) return this.#placeOrder();
-    if ((readsBefore + group) % readsPerEdit === 0) return this.#editCart();
-    return this.#recent.length === 0 ? this.#placeOrder() : planRead(rng.pick(this.#recent));
+    const isEdit = (readsBefore + group) % readsPerEdit === 0 || this.#recent.length === 0;
+    return isEdit ? this.#editCart() : planRead(rng.pick(this.#recent));
   }
 
   keys(): readonly string[] {

@@ -144,7 +144,7 @@ test.for<readonly [what: string, outcomes: WriteOutcomes | undefined, counts: ob
 ])('a write was overwritten, and the cluster knows %s', ([, outcomes, counts]) => {
   const history = lanes`1: |- write x=1 -| |- write x=2 -| |- read x → 2 final -|`;
   const header = { model: 'register', claims: ['lost-writes'] };
-  expect(findAnomalies({ ...history, header }, outcomes).anomalies).toMatchObject(counts);
+  expect(findAnomalies({ ...history, header }, { outcomes }).anomalies).toMatchObject(counts);
 });
 
 test.for([

@@ -70,13 +70,16 @@ interface Step {
 function runOnce(workload: Workload, setup: WorkloadSetup, steps: number): readonly Operation[] {
   const generator = workload.create(setup);
   const { pairs, carryOut } = createStore();
-  const done = Array.from({ length: steps }, (_, i): Step => {
+  const done: Step[] = [];
+  for (let i = 0; i < steps; i += 1) {
     const process = i % setup.clients;
-    const planned = generator.next(process);
-    const answer = carryOut(planned.call);
-    const shown = planned.f === 'read' ? workload.shown(answer) : planned.value;
-    return { process, planned, shown, node: 'n1', final: false };
-  });
+    for (let planned = generator.next(process); planned;) {
+      const answer = carryOut(planned.call);
+      const shown = planned.f === 'read' ? workload.shown(answer) : planned.value;
+      done.push({ process, planned, shown, node: 'n1', final: false });
+      planned = planned.onAcknowledged?.(shown);
+    }
+  }
   const finals = generator.keys().flatMap((key) =>
     ['n1', 'n2'].map((node, i): Step => {
       const planned: Planned = { f: 'read', key, value: null, call: { kind: 'get', key } };
@@ -127,18 +130,6 @@ describe.for(Object.entries<Workload>(workloads))('%s', ([name, workload]) => {
     );
   });
 
-  test('a client does the same whoever is faster; another seed, something else', () => {
-    const own = (seed: number, order: readonly number[]) => {
-      const generator = workload.create(setupOf({ seed, keys: 3, clients: 2, reads: 0.5 }));
-      const planned = order.map((client) => ({ client, planned: generator.next(client) }));
-      return planned.flatMap(({ client, planned: one }) => (client === 0 ? [one] : []));
-    };
-    const first = Array.from({ length: 30 }, () => 0);
-    const inTurn = first.flatMap((client) => [1, client]);
-    expect(own(7, inTurn)).toEqual(own(7, first));
-    if (name !== 'session') expect(own(8, first)).not.toEqual(own(7, first));
-  });
-
   test('values are written once, and keys begin with the prefix', async () => {
     await fc.assert(
       fc.property(setups, (setup) => {
@@ -167,6 +158,24 @@ describe.for(Object.entries<Workload>(workloads))('%s', ([name, workload]) => {
     }
   });
 });
+
+// In an open loop, any idle client takes the next operation.
+describe.for(Object.entries<Workload>(workloads).filter(([, { isOpenLoop }]) => !isOpenLoop))(
+  '%s',
+  ([name, workload]) => {
+    test('a client does the same whoever is faster; another seed, something else', () => {
+      const own = (seed: number, order: readonly number[]) => {
+        const generator = workload.create(setupOf({ seed, keys: 3, clients: 2, reads: 0.5 }));
+        const planned = order.map((client) => ({ client, planned: generator.next(client) }));
+        return planned.flatMap(({ client, planned: one }) => (client === 0 ? [one] : []));
+      };
+      const first = Array.from({ length: 30 }, () => 0);
+      const inTurn = first.flatMap((client) => [1, client]);
+      expect(own(7, inTurn)).toEqual(own(7, first));
+      if (name !== 'session') expect(own(8, first)).not.toEqual(own(7, first));
+    });
+  },
+);
 
 test('sets and lists are retired before they are long', () => {
   for (const [workload, most] of [

@@ -112,7 +112,10 @@ export type AskedLoad = Omit<LoadPlan, 'read' | 'reads'> & {
 export function planOf(workload: string, options: LoadOptions, seed: number, endless: boolean): AskedLoad {
   const { pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
   if (isOpenLoop(workload) && pipeline > 1)
-    throw usageError('load', `In the workload ${workload}, a client has one operation at a time, so --pipeline does not fit.`);
+    throw usageError(
+      'load',
+      `In the workload ${workload}, a client has one operation at a time, so --pipeline does not fit.`,
+    );
   return {
     workload,
     clients: options.clients ?? countClients(workload, options),
@@ -163,7 +166,10 @@ export async function planFor(
   else await refuseMessages(messages, asked, cluster);
   refuseLevels(asked, cluster);
   if (asked.heal && cluster.kind.access.openMessenger !== undefined)
-    throw usageError('load', '--heal does not fit nodes that run your own program. Run `replab heal` and `replab start` before the load ends.');
+    throw usageError(
+      'load',
+      '--heal does not fit nodes that run your own program. Run `replab heal` and `replab start` before the load ends.',
+    );
   const read = asked.read ?? defaultPolicy(cluster.kind.rules).kind;
   const policy = parseReadPolicy(read);
   refusePolicy(policy, cluster);
@@ -176,7 +182,10 @@ export async function planFor(
   const usualReads = isSpread ? 0 : (messages ?? workloads[workload as WorkloadName]).reads;
   const regions = isOpenLoop(workload) && region === null ? regionNames(cluster.spec.regions) : [];
   if (asked.clients < regions.length)
-    throw usageError('load', `The workload ${workload} needs a client in each of the ${regions.length} regions. Raise --clients, or name one --region.`);
+    throw usageError(
+      'load',
+      `The workload ${workload} needs a client in each of the ${regions.length} regions. Raise --clients, or name one --region.`,
+    );
   return { ...asked, read, reads: asked.reads ?? usualReads, ...(regions.length > 0 && { regions }) };
 }
 

@@ -84,7 +84,8 @@ function describeDowntime({ downtime, regionDowntime }: LoadReport, style: Style
   if (downtime === null) return [];
   const format = ({ ms, recovered }: WriteGap): string =>
     recovered ? formatDuration(ms) : style.bad(`never recovered (${formatDuration(ms)} until the end)`);
-  const worst = regionDowntime && `; in the worst region, ${regionDowntime.region}, ${format(regionDowntime)}`;
+  const worst =
+    regionDowntime && `; in the worst region, ${regionDowntime.region}, ${format(regionDowntime)}`;
   return [`  longest gap between writes ${format(downtime)}${worst ?? ''}`];
 }
 

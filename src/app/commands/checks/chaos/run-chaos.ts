@@ -88,8 +88,10 @@ export async function runChaos(
 function chooseWorkloads({ spec, kind }: ClusterConnection): readonly string[] {
   const { shards } = spec;
   const operations = listLoadOperations(kind);
-  return workloadNames.filter((name) =>
-    !workloads[name].isOpenLoop && workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
+  return workloadNames.filter(
+    (name) =>
+      !workloads[name].isOpenLoop &&
+      workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
   );
 }
 
