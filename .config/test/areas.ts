@@ -16,7 +16,7 @@ const areas: Readonly<Record<string, Area>> = {
       'app/labs/**/*',
       'e2e/own-labs/*',
       'e2e/engines/labs',
-      'e2e/{lab*,course,exercises,paced-labs,playground*,site,smoke,task-screen}',
+      'e2e/{compare*,lab*,course,exercises,paced-labs,playground*,site,smoke,task-screen}',
       'releases/{interface,playground}',
     ],
   },

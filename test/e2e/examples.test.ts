@@ -20,6 +20,7 @@ const alone = [
   'down',
   'lab',
   'smoke',
+  'compare',
   'challenge',
   'sim',
   'modes',

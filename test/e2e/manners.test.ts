@@ -80,6 +80,7 @@ const others: readonly string[] = [
   'init',
   'lab',
   'smoke',
+  'compare',
   'playground',
   'pbs',
   'up',

@@ -158,8 +158,11 @@ export interface Context extends InputSource {
   takeSignals(handle: (signal: NodeJS.Signals) => void): () => void;
   /** Adds this command line to the log of a cluster that ends before the line does. */
   logLine(cluster: string): void;
-  /** Reports in one line what the command does now. It is shown if that takes long. An empty line removes it. */
-  progress(line: string): void;
+  /**
+   * Reports in one line what the command does now. It is shown if that takes long. An empty line removes it. Only a
+   * terminal shows the lines `above`, such as a table that fills.
+   */
+  progress(line: string, above?: readonly string[]): void;
   /** Prints text on standard error at once, for facts that the user needs before the result. `--json` hides it, and so does `--quiet` unless it is essential. */
   announce(text: string, isEssential?: boolean): void;
   /** Prints a warning on standard error at once, also with `--json` and `--quiet`, because the user's data or a verdict is at risk. */

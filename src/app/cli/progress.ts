@@ -7,7 +7,8 @@ const quietMs = 1000;
 const sparseMs = 5000;
 
 export interface ProgressLine {
-  say(line: string): void;
+  /** `above`: lines that a terminal shows with it, if they fit. */
+  say(line: string, above?: readonly string[]): void;
   /** Prints lines that stay, at once. An essential text appears once, even if progress is disabled. */
   announce(text: string, isEssential?: boolean): void;
   /** Ends the progress; on a terminal, clears its line. */
@@ -17,6 +18,7 @@ export interface ProgressLine {
 interface Stream {
   readonly isTTY?: boolean;
   readonly columns?: number;
+  readonly rows?: number;
   write(text: string): unknown;
 }
 
@@ -30,14 +32,16 @@ export function createProgress(stream: Stream, enabled: boolean, isSparse = fals
   let latest: string | null = null;
   let shown: string | null = null;
   let open = false;
+  /** Erases the lines that are shown, from the last to the first. */
+  const erase = (): string => `\r\u001B[K${'\u001B[A\u001B[K'.repeat((shown ?? '').split('\n').length - 1)}`;
   const show = (): void => {
     if (!open || latest === null || latest === shown) return;
+    const lines = latest.split('\n').map((line) => takeCells(line, (stream.columns || 80) - 1));
+    stream.write(stream.isTTY === true ? `${erase()}${lines.join('\n')}` : `${latest}\n`);
     shown = latest;
-    if (stream.isTTY === true) stream.write(`\r\u001B[K${takeCells(latest, (stream.columns || 80) - 1)}`);
-    else stream.write(`${latest}\n`);
   };
   const clear = (): void => {
-    if (shown !== null && stream.isTTY === true) stream.write('\r\u001B[K');
+    if (shown !== null && stream.isTTY === true) stream.write(erase());
     shown = null;
   };
   const timer = setInterval(
@@ -49,8 +53,9 @@ export function createProgress(stream: Stream, enabled: boolean, isSparse = fals
   );
   timer.unref();
   return {
-    say(line) {
-      latest = line === '' ? null : escapeControls(line);
+    say(line, above = []) {
+      const hasRoom = stream.isTTY === true && above.length < (stream.rows || 24);
+      latest = line === '' ? null : [...(hasRoom ? above : []), line].map(escapeControls).join('\n');
       if (latest === null) clear();
       if (!skipsLines) show();
     },
@@ -60,9 +65,9 @@ export function createProgress(stream: Stream, enabled: boolean, isSparse = fals
       const columns = stream.isTTY === true ? (stream.columns ?? 0) : 0;
       // A text of several lines has its own layout, and options to paste must stay on one line.
       const lines = columns < 40 || /\n|`(?:--)?init/.test(text) ? [text] : fold(text, columns);
-      stream.write(
-        `${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${escapeInLines(lines.join('\n'))}\n\n`,
-      );
+      const erased = shown !== null && stream.isTTY === true ? erase() : '';
+      stream.write(`${erased}${escapeInLines(lines.join('\n'))}\n\n`);
+      if (erased !== '') shown = null;
     },
     end() {
       clearInterval(timer);

@@ -23,7 +23,7 @@ import { beginJunitFile, writeOutput } from '../../cluster/user-files/replace.ts
 import { unreachable } from '../../lib/assert.ts';
 import { exactDuration } from '../../lib/duration.ts';
 import type { Style } from '../../lib/style.ts';
-import { listLabDirs, removeLabDir } from '../../cluster/state/lab-dirs.ts';
+import { removeAbandonedRuns } from '../../cluster/state/lab-dirs.ts';
 import type { LabAid } from './aid.ts';
 import {
   findLabOn,
@@ -174,11 +174,6 @@ async function prepareOne({ dir, names, engines }: LabAsked, context: Context, a
 function requireLabs({ labs, faulty }: Opened, dir: string): void {
   if (labs.length > 0 || faulty.length > 1) return;
   throw faulty[0]?.error ?? noLabsError(dir, '.md');
-}
-
-/** Removes the folders of runs that were killed. Their clusters ended with them. */
-async function removeAbandonedRuns(root: string): Promise<void> {
-  for (const { dir, state } of listLabDirs(root)) if (state === 'left') await removeLabDir(dir);
 }
 
 /** What every run needs. `invoke` runs one command of a lab: in this process, or with `--as-processes` in a new one. */

@@ -13,6 +13,7 @@ const overview: HelpContents['overview'] = {
   ],
   'Scripts, labs and CI': [
     ['lab run FILE', 'run a file of these commands on a cluster of its own'],
+    ['compare --vary sync=0,1', 'measure what each setting costs, in one table'],
     ['lab next --tour', 'learn replication in a guided tour of about an hour'],
     ['lab list', 'list all labs, to look up a topic'],
     ['challenge', 'write your own node, and test it under faults'],

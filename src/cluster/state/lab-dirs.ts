@@ -46,3 +46,8 @@ export async function removeLabDir(dir: string): Promise<void> {
   for (const { name } of listClusters(root)) await takeDownCluster(root, name, { keep: false });
   removeTree(dir);
 }
+
+/** Removes the folders of runs that were killed. Their clusters ended with them. */
+export async function removeAbandonedRuns(root: string): Promise<void> {
+  for (const { dir, state } of listLabDirs(root)) if (state === 'left') await removeLabDir(dir);
+}

@@ -11,6 +11,7 @@ const signatures = {
   'HTML report': /^<!doctype html>.*<\/head><body><header><span><b>replab<\/b> \d/s,
   slide:
     /^<\?xml [^>]*>\s*<svg [^>]* role="img"><title>[^<]*<\/title>(?:<desc>[^<]*<\/desc>)?<rect width="1280" height="720" /,
+  comparison: /^<[^>]*>\s*<(?:svg|html) class="replab-compare"/,
   playground: /^<!doctype html>.*<title>replab playground<\/title>/s,
   'exported history': /^\{:index 0 :type :invoke :process \d+ :f :txn :value \[.*\]\}\r?\n/,
   'answer file': /^\{\s*"schema": ?"replab\.answers\//,

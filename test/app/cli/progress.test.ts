@@ -74,3 +74,22 @@ test("the log of a user's program gets one line in five seconds", () => {
   progress.end();
   expect(to.written).toEqual(['step 5\n', 'step 10\n']);
 });
+
+test('a terminal redraws the lines above the progress, and a log leaves them out', () => {
+  fakeTime();
+  const [terminal, log] = [stream(true), stream(false)];
+  for (const to of [terminal, log]) {
+    const progress = createProgress(to, true);
+    progress.say('0 of 2', ['sync', '0']);
+    vi.advanceTimersByTime(1000);
+    progress.say('1 of 2', ['sync', '0  16']);
+    progress.end();
+  }
+  const eraseThree = '\r\u001B[K\u001B[A\u001B[K\u001B[A\u001B[K';
+  expect(terminal.written).toEqual([
+    '\r\u001B[Ksync\n0\n0 of 2',
+    `${eraseThree}sync\n0  16\n1 of 2`,
+    eraseThree,
+  ]);
+  expect(log.written).toEqual(['0 of 2\n', '1 of 2\n']);
+});

@@ -119,6 +119,16 @@ export async function startCluster(
   }
 }
 
+/** The specification of a cluster without kept data or a program. It starts nothing, and throws what `up` would for its options. */
+export async function specifyNewCluster(
+  context: Context,
+  kind: ClusterKind,
+  options: StartValues,
+): Promise<ClusterSpec> {
+  const given = { ...expandPreset(options.preset, kind, 'up'), ...pickModeOptions(options) };
+  return (await specOf(context, { name: '', ...kind }, null, { ...options, program: null }, given))!;
+}
+
 function pickAddressOptions(options: StartValues): AddressChoice {
   return {
     behaviour: options.address ?? undefined,
@@ -225,7 +235,7 @@ function refuseRunning({ name, spec }: ClusterSummary, record: ClusterRecord | n
 }
 
 /** Kept data decide what the user does not name. Throws if the engine lacks the mode. */
-function chooseKind(
+export function chooseKind(
   cluster: string,
   asked: Readonly<Record<keyof EngineAndMode, string | null>>,
   kept: EngineAndMode | null,

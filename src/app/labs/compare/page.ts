@@ -46,7 +46,7 @@ export function formatPage(sheet: Sheet): string {
     tag('dl', {}, meanings),
     sheet.notes.map((note) => tag('p', {}, formatProse(note))),
   );
-  return `<!doctype html>\n${tag('html', { lang: 'en' }, head, body).markup}\n`;
+  return `<!doctype html>\n${tag('html', { class: 'replab-compare', lang: 'en' }, head, body).markup}\n`;
 }
 
 function formatTable({ varied, settings, columns }: Sheet): Markup {

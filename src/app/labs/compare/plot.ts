@@ -76,7 +76,7 @@ function wrapInSvg(title: string, content: Block, padding: number, style: Markup
   const font = { 'font-family': 'Arial, Helvetica, sans-serif' };
   return tag(
     'svg',
-    { xmlns: 'http://www.w3.org/2000/svg', viewBox, ...size, ...font, role: 'img' },
+    { class: 'replab-compare', xmlns: 'http://www.w3.org/2000/svg', viewBox, ...size, ...font, role: 'img' },
     tag('title', {}, cleanText(title)),
     style,
     tag('rect', { ...size, ...fill('paper') }),

@@ -2,6 +2,7 @@ import type { DocumentResult } from '../../cli/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../../text/table.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import { formatCsv } from '../../../lib/csv.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';
 
@@ -118,14 +119,5 @@ function writeCsv(files: readonly GradedFile[]): string {
     const remarks = listRemarks(file).join(' ');
     return [file.student ?? '', file.lab ?? '', ...counts, findResult(file), file.file, remarks];
   });
-  return [head, ...rows].map((row) => row.map(quoteCsvCell).join(',')).join('\n');
-}
-
-/**
- * A spreadsheet runs a cell that begins with one of `= + - @` as a formula, unless an apostrophe stands before it. In
- * many countries it also begins a new cell at a semicolon.
- */
-function quoteCsvCell(text: string): string {
-  const safe = text.replaceAll(/(^|;)(?=[\s"]*[=+\-@])/g, "$1'");
-  return /[",;]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+  return formatCsv([head, ...rows]);
 }

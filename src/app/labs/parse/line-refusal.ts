@@ -2,7 +2,7 @@ import { findSpelled } from '../../../lib/spelling.ts';
 import { isProgramCommand, programCommands } from '../../commands/shared/program-commands.ts';
 
 /** Commands that a lab cannot run: it has a cluster already, and the others wait for keys or print only text. */
-const refusedCommands = ['lab', 'smoke', 'shell', 'watch', 'completion', 'help'];
+const refusedCommands = ['lab', 'smoke', 'compare', 'shell', 'watch', 'completion', 'help'];
 
 /** Says why a lab cannot run a valid command line; null if it can. */
 export function lineRefusal(words: readonly string[]): string | null {

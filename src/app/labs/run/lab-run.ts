@@ -460,7 +460,7 @@ function fieldsOf(snapshot: Snapshot | null): ModeFields | undefined {
 }
 
 /** A lab names its files by paths that begin in its own folder. */
-function locateFiles(words: readonly string[], folder: string): readonly string[] {
+export function locateFiles(words: readonly string[], folder: string): readonly string[] {
   if (words[0] === 'up')
     return words
       .flatMap((word) => /^(--(?:file|init))=(.*)$/s.exec(word)?.slice(1) ?? [word])

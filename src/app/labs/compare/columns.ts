@@ -1,0 +1,136 @@
+/**
+ * The columns of a comparison. A cell has the median and, if the runs differ, the range: `16 (15–17)`. A column that says the
+ * same about every run is folded into a sentence, such as "No run had stale reads".
+ */
+import { count } from '../../../lib/text.ts';
+import { measureSpread, type FigureName, type RunFigures } from './figures.ts';
+import type { Row } from './run-stories.ts';
+import type { SheetCell, SheetColumn } from './sheet.ts';
+
+interface Column {
+  readonly title: string;
+  readonly meaning: string;
+  describe(runs: readonly RunFigures[]): SheetCell;
+  /** The sentence that replaces the column for these runs of all rows. Empty: it needs none. Null: the column stays. */
+  fold(runs: readonly RunFigures[]): string | null;
+}
+
+interface Unit {
+  readonly suffix: string;
+  format(this: void, value: number): string;
+}
+
+const pieces: Unit = { suffix: '', format: String };
+const seconds: Unit = { suffix: ' s', format: (ms) => (ms === Infinity ? 'never' : (ms / 1000).toFixed(1)) };
+const milliseconds: Unit = { suffix: ' ms', format: (ms) => ms.toFixed(ms < 9.95 ? 1 : 0) };
+/** One stale read in a thousand is not rounded to 0. */
+const percent: Unit = { suffix: ' %', format: (share) => (share > 0 && share < 1 ? '<1' : share.toFixed(0)) };
+
+/** Each region writes less often than all together, so its longest gap is longer by up to this time. */
+const regionSlackMs = 400;
+
+const columns: readonly Column[] = [
+  defineFigure(
+    'lostWrites',
+    'lost writes',
+    pieces,
+    'acknowledged writes that no node has after healing (RPO)',
+  ),
+  defineFigure(
+    'lostEdits',
+    'lost edits',
+    pieces,
+    'acknowledged edits of a cart (read, add an item, write) whose item is gone, by a conflict, a stale read or a failover',
+    (runs) => (runs.every(({ lostEdits }) => lostEdits === 0) ? 'No run lost an edit.' : null),
+  ),
+  defineFigure(
+    'downtimeMs',
+    'downtime',
+    seconds,
+    'the longest gap between acknowledgements of writes that survive (RTO); without an outage, the time from one write to the next',
+  ),
+  defineFigure(
+    'regionDowntimeMs',
+    'worst region',
+    seconds,
+    'the same for the clients of the region that was down longest',
+    (runs) =>
+      runs.every((run) => (run.regionDowntimeMs ?? 0) <= (run.downtimeMs ?? 0) + regionSlackMs) ? '' : null,
+  ),
+  defineFigure('failovers', 'failovers', pieces, 'how often another node became the leader', (runs) => {
+    const failovers = runs[0]!.failovers!;
+    if (runs.some((run) => run.failovers !== failovers)) return null;
+    return failovers === 0 ? 'No run had a failover.' : `Each run had ${count(failovers, 'failover')}.`;
+  }),
+  defineFigure(
+    'staleReadsPercent',
+    'stale reads',
+    percent,
+    'reads that missed their key, which is one of the last 30 acknowledged writes',
+    (runs) => (runs.every(({ staleReadsPercent }) => staleReadsPercent === 0) ? 'No read was stale.' : null),
+  ),
+  defineFigure(
+    'writeP50Ms',
+    'write p50',
+    milliseconds,
+    'the median latency of writes before the first fault',
+  ),
+  defineFigure('readP50Ms', 'read p50', milliseconds, 'the same for reads'),
+  {
+    title: 'converged',
+    meaning: 'whether all nodes came to have the same data after healing, without a `repair`',
+    describe(runs) {
+      const [yes, no] = [true, false].map(
+        (value) => runs.filter(({ converged }) => converged === value).length,
+      );
+      const whole = yes === runs.length ? 'yes' : no === runs.length ? 'no' : null;
+      return {
+        text: whole ?? (yes! + no! === 0 ? 'not known' : `in ${yes} of ${runs.length}`),
+        spread: null,
+      };
+    },
+    fold: (runs) =>
+      runs.every(({ converged }) => converged) ? 'The nodes always converged after healing.' : null,
+  },
+];
+
+function defineFigure(
+  name: FigureName,
+  title: string,
+  { suffix, format }: Unit,
+  meaning: string,
+  fold: Column['fold'] = () => null,
+): Column {
+  const describe = (runs: readonly RunFigures[]): SheetCell => {
+    const spread = measureSpread(runs, name);
+    if (spread === null) return { text: 'not known', spread };
+
+    const [min, max] = [format(spread.min), format(spread.max)];
+    const median = spread.median === Infinity ? 'never recovered' : `${format(spread.median)}${suffix}`;
+    const range = min === max ? '' : ` (${min}–${max})`;
+    const unknown = runs.filter((run) => run[name] === null).length;
+    return { text: `${median}${range}${unknown === 0 ? '' : `, ${unknown} not known`}`, spread };
+  };
+  return { title, meaning, describe, fold };
+}
+
+/** The columns for these rows, and the sentences of those that are folded. */
+export function describeColumns(rows: readonly Row[]): {
+  readonly shown: readonly SheetColumn[];
+  readonly folded: readonly string[];
+} {
+  const allRuns = rows.flatMap(({ runs }) => runs);
+  const shown: SheetColumn[] = [];
+  const folded: string[] = [];
+  for (const column of columns) {
+    const sentence = allRuns.length === 0 ? null : column.fold(allRuns);
+    const cells = rows.map((row) => (row.runs.length > 0 ? column.describe(row.runs) : describeEmpty(row)));
+    if (sentence === null) shown.push({ title: column.title, meaning: column.meaning, cells });
+    else if (sentence !== '') folded.push(sentence);
+  }
+  return { shown, folded };
+}
+
+function describeEmpty({ misfit, failures }: Row): SheetCell {
+  return { text: misfit !== null ? 'n/a' : failures.length > 0 ? 'failed' : '…', spread: null };
+}

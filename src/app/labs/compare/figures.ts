@@ -1,0 +1,64 @@
+/** The figures of one run, and their median and range over the runs of a row. A figure that is not known is null, never 0. */
+import type { WriteGap } from '../../../cluster/load/downtime.ts';
+import type { LoadReport } from '../../../cluster/load/report.ts';
+import type { Spread } from './sheet.ts';
+
+export const figureNames = [
+  'lostWrites',
+  'lostEdits',
+  'downtimeMs',
+  'regionDowntimeMs',
+  'failovers',
+  'staleReadsPercent',
+  'writeP50Ms',
+  'writeP99Ms',
+  'readP50Ms',
+  'readP99Ms',
+] as const;
+
+export type FigureName = (typeof figureNames)[number];
+
+/** A downtime is `Infinity` if writes never recovered. */
+export interface RunFigures extends Readonly<Record<FigureName, number | null>> {
+  readonly acknowledgedWrites: number;
+  /** If writes never recovered: how long they had failed when the story ended. */
+  readonly failingForMs: number | null;
+  readonly converged: boolean | null;
+}
+
+/** With fewer latencies, the 99th percentile is only the maximum. */
+const minForP99 = 100;
+
+export function readFigures(report: LoadReport): RunFigures {
+  const { lostWrites, lostEdits, downtime, regionDowntime, failovers, staleReads, looks, converged } = report;
+  const { reads, writes } = report.beforeFault!;
+  // A lost write ends no downtime, and makes no read stale. So both figures depend on which writes are lost.
+  const knowsLosses = lostWrites !== null;
+  const readGap = (gap: WriteGap | null): number | null => {
+    if (gap?.recovered === false) return Infinity;
+    return knowsLosses ? (gap?.ms ?? null) : null;
+  };
+  const isStalenessKnown = knowsLosses && staleReads !== null && Boolean(looks.stale);
+  return {
+    acknowledgedWrites: report.writes.ok,
+    lostWrites,
+    lostEdits,
+    downtimeMs: readGap(downtime),
+    regionDowntimeMs: readGap(regionDowntime),
+    failingForMs: [downtime, regionDowntime].find((gap) => gap?.recovered === false)?.ms ?? null,
+    failovers,
+    staleReadsPercent: isStalenessKnown ? (100 * staleReads) / looks.stale! : null,
+    writeP50Ms: writes.p50,
+    writeP99Ms: writes.count < minForP99 ? null : writes.p99,
+    readP50Ms: reads.p50,
+    readP99Ms: reads.count < minForP99 ? null : reads.p99,
+    converged,
+  };
+}
+
+/** Of the runs that know the figure; null if none does. Of two middle values, the median is the worse one. */
+export function measureSpread(runs: readonly RunFigures[], name: FigureName): Spread | null {
+  const sorted = Float64Array.from(runs.flatMap((run) => run[name] ?? [])).toSorted();
+  if (sorted.length === 0) return null;
+  return { median: sorted[Math.floor(sorted.length / 2)]!, min: sorted[0]!, max: sorted.at(-1)! };
+}

@@ -1,0 +1,150 @@
+/**
+ * Plays the story of each row `--repeat` times, each time on a new cluster.
+ *
+ * A run mostly waits, so `--jobs` of them overlap. The start of a cluster takes much processor time, which shows in the latency and
+ * the downtime of the other runs. So only one cluster starts at a time, which also staggers the faults.
+ */
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { LoadDocument } from '../../../cluster/load/announced.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+import type { Context } from '../../cli/command.ts';
+import type { CommandEnding } from '../../cli/obstacle.ts';
+import type { CommandLine } from '../lab.ts';
+import { LabRun, type LabStep } from '../run/lab-run.ts';
+import { isThin } from '../run/step-output.ts';
+import type { LabVerdict } from '../verdict.ts';
+import { blockedForGood, findLastWait, watchForBlock } from './blocked-for-good.ts';
+import { readFigures, type RunFigures } from './figures.ts';
+import type { PlannedRow } from './plan.ts';
+import type { Story } from './story.ts';
+
+/** A row of the table, which fills as its runs end. */
+export interface Row extends Omit<PlannedRow, 'misfit' | 'remarks'> {
+  misfit: string | null;
+  readonly remarks: string[];
+  readonly runs: (RunFigures & { readonly seed: number })[];
+  /** The runs without figures. */
+  readonly failures: { readonly verdict: LabVerdict; readonly why: string }[];
+}
+
+export interface Schedule {
+  readonly repeat: number;
+  readonly jobs: number;
+  /** Ends the runs. Those that it cuts short do not count. */
+  readonly signal: AbortSignal;
+  onRunEnded(this: void): void;
+}
+
+export async function runStories(context: Context, rows: readonly Row[], schedule: Schedule): Promise<void> {
+  const { repeat, jobs, signal, onRunEnded } = schedule;
+  const starts = new SerialQueue();
+  // The repeats are interleaved, so that a busy minute does not hit only one row.
+  const waiting = Array.from({ length: repeat }, (_, nth) => rows.map((row) => ({ row, nth }))).flat();
+  const work = async (): Promise<void> => {
+    while (waiting.length > 0 && !signal.aborted) {
+      const { row, nth } = waiting.shift()!;
+      if (countRunsLeft(row, repeat) === 0) continue;
+
+      const seed = (context.rng.seed + nth) % 2 ** 31;
+      recordRun(row, await playStory(context, row.story, { seed, signal, starts }), seed);
+      onRunEnded();
+    }
+  };
+
+  // A job that throws must not end the command while the others still have clusters.
+  const ended = await Promise.allSettled(Array.from({ length: jobs }, work));
+  for (const job of ended) if (job.status === 'rejected') throw job.reason;
+}
+
+/** A row that cannot run, or whose story has a mistake, is not tried again. */
+export function countRunsLeft({ misfit, runs, failures }: Row, repeat: number): number {
+  const isGivenUp = misfit !== null || failures.some(({ verdict }) => verdict === 'mistake');
+  return isGivenUp ? 0 : repeat - runs.length - failures.length;
+}
+
+interface Playing {
+  readonly seed: number;
+  readonly signal: AbortSignal;
+  readonly starts: SerialQueue;
+}
+
+/** Returns the steps up to the first that did not pass, or else all, and then the faults that had no effect. */
+async function playStory(
+  context: Context,
+  { lab, commands }: Story,
+  { seed, signal, starts }: Playing,
+): Promise<readonly LabStep[]> {
+  let ending = signal;
+  const run = new LabRun(lab, {
+    root: context.root,
+    seed,
+    signal,
+    again: 'replab compare',
+    invoke: (words, elsewhere) => context.invoke(words, { elsewhere, signal: ending }),
+  });
+
+  /** A wait that is cut short has the same result as one that reaches its limit. */
+  const waitForWrites = async (line: CommandLine): Promise<LabStep> => {
+    const [blocked, ended] = [new AbortController(), new AbortController()];
+    const watching = watchForBlock(run.runDir, ended.signal, () =>
+      blocked.abort(new ReplabError('interrupted')),
+    );
+    ending = AbortSignal.any([signal, blocked.signal]);
+    const step = await run.command(line).finally(() => ended.abort(new ReplabError('interrupted')));
+    ending = signal;
+    await watching;
+    const isCutShort = step.verdict === 'interrupted' && !signal.aborted;
+    return isCutShort ? { ...step, verdict: 'passed', said: blockedForGood } : step;
+  };
+  const play = (line: CommandLine): Promise<LabStep> => {
+    if (line.words[0] === 'up') return starts.run(() => run.command(line));
+    return line === findLastWait(commands) ? waitForWrites(line) : run.command(line);
+  };
+
+  const steps: LabStep[] = [];
+  try {
+    for (const line of commands) {
+      steps.push(await play(line));
+      if (steps.at(-1)!.verdict !== 'passed') return steps;
+    }
+    return [...steps, ...(await run.missedFaults())];
+  } finally {
+    const { left } = await run.close(false);
+    if (left !== null) context.warn(left);
+  }
+}
+
+function recordRun(row: Row, steps: readonly LabStep[], seed: number): void {
+  const failed = steps.find(({ kind, verdict }) => kind === 'command' && verdict !== 'passed');
+  if (failed?.verdict === 'interrupted') return;
+
+  if (failed !== undefined) {
+    const { error } = (failed.document ?? {}) as CommandEnding;
+    const reason =
+      error?.what ??
+      (isThin(failed.document)
+        ? 'Too few operations were acknowledged.'
+        : failed.said.replaceAll(/\s+/g, ' '));
+    if (error?.code === 'unsupported' || error?.code === 'usage') row.misfit = reason;
+    else
+      row.failures.push({
+        verdict: failed.verdict,
+        why: `Line ${failed.line}, \`${failed.text}\`: ${reason}`,
+      });
+    return;
+  }
+
+  const documents = steps.map(({ document }) => document as Partial<LoadDocument> | null);
+  const report = documents.findLast((document) => document?.schema === 'replab.load/1') as LoadDocument;
+  row.runs.push({ seed, ...readFigures(report) });
+
+  const { lostWrites, lostEdits, doubt, notBegun } = report;
+  if (lostWrites === null || lostEdits === null)
+    row.remarks.push(
+      `Losses are not known: in the end ${doubt ?? 'the nodes had different data, or not all could be read'}.`,
+    );
+  if (steps.some(({ said }) => said === blockedForGood)) row.remarks.push(blockedForGood);
+  if (notBegun > 0) row.remarks.push('Some operations never began, because all clients were busy.');
+  for (const { kind, text } of steps)
+    if (kind === 'fault') row.remarks.push(`The fault \`${text}\` had no effect.`);
+}
