@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineCommand } from '../../cli/command.ts';
 import { files, wordFrom } from '../../cli/completes.ts';
@@ -56,7 +55,12 @@ export const compareCommand = defineCommand({
       withCompletion(settingCompletion, parsedOption('NAME=VALUE', 'a setting for all rows', parseFixed)),
     ),
     repeat: integerOr('the number of runs for each row', 1, 100, 3),
-    jobs: integer('N', 'the most runs at a time; the default is the number of cores, at most 6', 1, 32),
+    jobs: integer(
+      'N',
+      'the most runs at a time; the default is one for each core, or fewer for large clusters',
+      1,
+      32,
+    ),
     csv: flag('print the figures as CSV'),
     markdown: flag('print the table as Markdown'),
     report: repeated(withCompletion(files, text('FILE', 'also write a plot: FILE.html or FILE.svg'))),
@@ -76,7 +80,6 @@ export const compareCommand = defineCommand({
     const { runCompare } = await import('../compare/compare.ts');
     const story = args.story!;
     const file = Object.hasOwn(stories, story) ? join(ownLabs(), 'stories', `${story}.replab`) : story;
-    const jobs = options.jobs ?? Math.min(availableParallelism(), 6);
-    return await runCompare(context, { ...options, file, jobs, storyNames: Object.keys(stories) });
+    return await runCompare(context, { ...options, file, storyNames: Object.keys(stories) });
   },
 });

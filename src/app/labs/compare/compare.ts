@@ -14,8 +14,8 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { plain } from '../../../lib/style.ts';
 import { explainInvalidLine } from '../../cli/check-line.ts';
 import { forCleanup, type Context, type DocumentResult } from '../../cli/command.ts';
-import { describeBusy, meterMachine } from '../run/busy-machine.ts';
 import { exitOf, worst } from '../verdict.ts';
+import { chooseJobs, meterContention } from './contention.ts';
 import { createDocument, describeComparison, type Comparison } from './describe.ts';
 import { formatFiguresAsCsv, formatMarkdown, formatTables, formatText } from './formats.ts';
 import { planRows } from './plan.ts';
@@ -31,7 +31,8 @@ export interface CompareAsked {
   readonly vary: readonly Varied[];
   readonly set: readonly Settings[];
   readonly repeat: number;
-  readonly jobs: number;
+  /** Null: as many as do not disturb each other. */
+  readonly jobs: number | null;
   readonly csv: boolean;
   readonly markdown: boolean;
   readonly report: readonly string[];
@@ -41,15 +42,9 @@ export async function runCompare(context: Context, asked: CompareAsked): Promise
   const planned = await prepare(context, asked);
   await removeAbandonedRuns(context.root);
 
-  // The load average is read first, because the runs raise it themselves.
-  const { load } = meterMachine()();
-  const endMeter = meterMachine();
-  const interruption = await runUntilInterrupted(context, planned, asked.jobs);
-  const busy = describeBusy([{ ...endMeter(), load }]);
-  const remarks = [
-    ...(busy === null ? [] : [`${busy} Latency and downtime may be too high.`]),
-    ...(interruption === null ? [] : ['The comparison was interrupted.']),
-  ];
+  const endMeter = meterContention();
+  const interruption = await runUntilInterrupted(context, planned, asked.jobs ?? chooseJobs(planned.rows));
+  const remarks = [...endMeter(), ...(interruption === null ? [] : ['The comparison was interrupted.'])];
 
   const comparison = { ...planned, remarks };
   const sheet = describeComparison(comparison);

@@ -45,24 +45,30 @@ export function describeComparison(comparison: Comparison): Sheet {
   };
 }
 
-/** A sentence about several rows stands once, with the fewest settings that name exactly these rows. */
-function describeRows({ varied, rows }: Comparison): readonly string[] {
+/** A sentence about several rows stands once, and the sentences about the same rows form one note. */
+function describeRows(comparison: Comparison): readonly string[] {
   const rowsBySentence = new Map<string, Set<Row>>();
-  for (const row of rows)
+  for (const row of comparison.rows)
     for (const sentence of listRemarks(row)) rowsBySentence.getOrInsert(sentence, new Set()).add(row);
 
-  return Array.from(rowsBySentence, ([sentence, meant]) => {
-    if (meant.size === rows.length) return sentence;
-    const nameRow = (row: Row, indexes: readonly number[]): string =>
-      indexes.map((i) => `${varied[i]}=${row.choices[i]!.text}`).join(' ');
-    const all = varied.map((_, i) => i);
-    const naming = all.find((i) => {
-      const values = new Set(Array.from(meant, ({ choices }) => choices[i]));
-      return rows.every((row) => meant.has(row) === values.has(row.choices[i]));
-    });
-    const names = new Set(Array.from(meant, (row) => nameRow(row, naming === undefined ? all : [naming])));
-    return `${[...names].join(', ')}: ${sentence}`;
+  const byLabel = Map.groupBy(rowsBySentence, ([, meant]) => labelRows(comparison, meant));
+  return Array.from(byLabel, ([label, entries]) => label + entries.map(([sentence]) => sentence).join(' '));
+}
+
+/** Such as `engine=mysql: `, if that one setting tells these rows from the others. Empty for all rows. */
+function labelRows({ varied, rows }: Comparison, meant: ReadonlySet<Row>): string {
+  if (meant.size === rows.length) return '';
+
+  const allColumns = [...varied.keys()];
+  const telling = allColumns.find((i) => {
+    const values = new Set(Array.from(meant, ({ choices }) => choices[i]));
+    return rows.every((row) => meant.has(row) === values.has(row.choices[i]));
   });
+  const named = telling === undefined ? allColumns : [telling];
+  const labels = Array.from(meant, ({ choices }) =>
+    named.map((i) => `${varied[i]}=${choices[i]!.text}`).join(' '),
+  );
+  return `${[...new Set(labels)].join(', ')}: `;
 }
 
 function listRemarks({ misfit, failures, runs, remarks }: Row): readonly string[] {

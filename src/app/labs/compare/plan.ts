@@ -35,6 +35,8 @@ export interface PlannedRow {
   readonly misfit: string | null;
   /** Sentences about what differs in this row although no setting says so. */
   readonly remarks: readonly string[];
+  /** How many cores a run needs for itself: one for three built-in nodes, and two for three database servers. */
+  readonly cores: number;
 }
 
 /** With three runs of ten seconds each, this many rows take half an hour. */
@@ -80,7 +82,7 @@ async function planRow(
   context: Context,
   written: Story,
   settings: Settings,
-): Promise<Pick<PlannedRow, 'story' | 'misfit' | 'remarks'>> {
+): Promise<Pick<PlannedRow, 'story' | 'misfit' | 'remarks' | 'cores'>> {
   const whole = applySettings(written, settings);
   try {
     // A story is written for one mode and engine. In another, the options that do not exist there are left out.
@@ -95,10 +97,11 @@ async function planRow(
     const spec = await specifyNewCluster(context, kind, readUpOptions(story));
     checkClients(story, spec);
     const remarks = dropped.map((name) => `There is no \`--${name}\` here, so the story runs without it.`);
-    return { story, misfit: null, remarks: [...remarks, ...describeOwnDefaults(kind, spec)] };
+    const cores = Math.ceil(spec.nodes.length / 3) * (kind.engine.database === null ? 1 : 2);
+    return { story, misfit: null, remarks: [...remarks, ...describeOwnDefaults(kind, spec)], cores };
   } catch (error) {
     if (!hasErrorCode(error, 'usage', 'unsupported')) throw error;
-    return { story: whole, misfit: describeError(error).what, remarks: [] };
+    return { story: whole, misfit: describeError(error).what, remarks: [], cores: 0 };
   }
 }
 
@@ -132,16 +135,20 @@ function checkClients({ load }: Story, spec: ClusterSpec): void {
     throw usageError('compare', `--region is ${JSON.stringify(region)}, and the story has no such region.`);
 }
 
-/** The defaults in which an engine differs from the built-in nodes. Each engine has its own kind of log, which explains no figure. */
+/** The defaults in which an engine differs from the built-in nodes. Those of its log explain no figure. */
 function describeOwnDefaults(
-  { descriptor }: ClusterKind,
+  { engine, descriptor }: ClusterKind,
   { options, nodes }: ClusterSpec,
 ): readonly string[] {
   return descriptor.options.flatMap((option) => {
     const { name, summary } = option;
     const builtIn = findMode(descriptor.name)?.options.find((other) => other.name === name);
-    if (builtIn === undefined || name in options || name === 'log') return [];
+    if (builtIn === undefined || name in options || name.startsWith('log')) return [];
     const [own, usual] = [defaultOf(option, nodes), defaultOf(builtIn, nodes)];
-    return own === usual ? [] : [`Its default is \`${name}=${own}\`, not \`${usual}\` (${summary}).`];
+    return own === usual
+      ? []
+      : [
+          `${engine.title} defaults to \`${name}=${own}\`, and the built-in nodes to \`${usual}\` (${summary}).`,
+        ];
   });
 }

@@ -96,27 +96,21 @@ export class BusyWatch {
   noteOn(verdict: LabVerdict, fields: readonly string[]): { readonly busy?: string } {
     if (verdict !== 'failed' && verdict !== 'inconclusive') return {};
     const readings = [...this.#latest, ...fields.flatMap((name) => this.#ofResults.get(name) ?? [])];
-    const busy = describeBusy(readings);
-    if (busy === null) return {};
-    return {
-      busy: `${busy} That slows nodes down and fires timeouts. If this step depends on timing, try the lab again when the machine is quieter.`,
-    };
+    const loaded = readings.filter((one) => one.load >= busyLoad * one.cores);
+    const [worst] = loaded.toSorted((a, b) => b.load - a.load);
+    const stallMs = Math.max(0, ...readings.map((one) => one.stallMs));
+    const facts = [
+      ...(worst === undefined
+        ? []
+        : [`its load was ${Math.round(worst.load)} on ${count(worst.cores, 'core')}`]),
+      ...(stallMs < busyStallMs ? [] : [`replab stood still for ${formatDuration(stallMs)}`]),
+    ];
+    if (facts.length === 0) return {};
+    // Without load, a stall can also come from Ctrl-Z or from a laptop that slept.
+    const state = worst === undefined ? 'busy or asleep' : 'busy';
+    const busy =
+      `This machine was ${state}: ${facts.join(', and ')}. That slows nodes down and fires timeouts. ` +
+      'If this step depends on timing, try the lab again when the machine is quieter.';
+    return { busy };
   }
-}
-
-/** A sentence with the worst of these readings; null if the machine was not busy. */
-export function describeBusy(readings: readonly MachineReading[]): string | null {
-  const loaded = readings.filter((one) => one.load >= busyLoad * one.cores);
-  const [worst] = loaded.toSorted((a, b) => b.load - a.load);
-  const stallMs = Math.max(0, ...readings.map((one) => one.stallMs));
-  const facts = [
-    ...(worst === undefined
-      ? []
-      : [`its load was ${Math.round(worst.load)} on ${count(worst.cores, 'core')}`]),
-    ...(stallMs < busyStallMs ? [] : [`replab stood still for ${formatDuration(stallMs)}`]),
-  ];
-  if (facts.length === 0) return null;
-  // Without load, a stall can also come from Ctrl-Z or from a laptop that slept.
-  const state = worst === undefined ? 'busy or asleep' : 'busy';
-  return `This machine was ${state}: ${facts.join(', and ')}.`;
 }
