@@ -3,6 +3,7 @@ import { checkCost } from './check.ts';
 import { checkers } from './checkers.ts';
 import type { Bench } from './cluster.ts';
 import { commands } from './commands.ts';
+import { compareTime } from './compare.ts';
 import { cut } from './cut.ts';
 import { largeData } from './data.ts';
 import { delay } from './delay.ts';
@@ -35,6 +36,7 @@ type Part = (bench: Bench, runs: number) => Promise<readonly Figure[]>;
 export const parts = {
   up,
   smoke: smokeTime,
+  compare: compareTime,
   memory,
   commands,
   baseline: baselineResets,

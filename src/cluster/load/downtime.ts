@@ -9,8 +9,9 @@
 import type { Operation } from '../../verify/history/operation.ts';
 
 export interface WriteGap {
-  /** The longest gap. */
+  /** The length of the longest gap, and when it began on the clock of the history. */
   readonly ms: number;
+  readonly fromMs: number;
   /** False: writes still failed when the clients ended. `ms` is then the time for which they had failed. */
   readonly recovered: boolean;
 }
@@ -33,12 +34,16 @@ export function measureDowntime(
 
   const acknowledgedMs = inOrder.filter(survives).map((write) => write.endMs!);
   const times = [...(survives(first) ? [] : [startMs]), ...acknowledgedMs].toSorted((a, b) => a - b);
-  let longestMs = 0;
-  for (let i = 1; i < times.length; i += 1) longestMs = Math.max(longestMs, times[i]! - times[i - 1]!);
+  let longest = { ms: 0, fromMs: startMs };
+  for (let i = 1; i < times.length; i += 1) {
+    const ms = Math.round(times[i]! - times[i - 1]!);
+    if (ms > longest.ms) longest = { ms, fromMs: Math.round(times[i - 1]!) };
+  }
 
-  const lastGapMs = survives(last) ? 0 : endMs - times.at(-1)!;
-  if (lastGapMs > Math.min(longestMs, openGapMs)) return { ms: Math.round(lastGapMs), recovered: false };
-  return times.length < 2 ? null : { ms: Math.round(longestMs), recovered: true };
+  const lastMs = Math.round(times.at(-1)!);
+  const lastGapMs = survives(last) ? 0 : Math.round(endMs) - lastMs;
+  if (lastGapMs > Math.min(longest.ms, openGapMs)) return { ms: lastGapMs, fromMs: lastMs, recovered: false };
+  return times.length < 2 ? null : { ...longest, recovered: true };
 }
 
 /** Sorts the worst gap first: one that has not ended, and then the longest. */

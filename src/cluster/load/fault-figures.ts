@@ -15,6 +15,8 @@ export interface FaultFigures {
   readonly downtime: WriteGap | null;
   /** For the region whose clients had the longest downtime; null unless the clients are in several regions. */
   readonly regionDowntime: (WriteGap & { readonly region: string }) | null;
+  /** Failed writes that began outside the longest gap of their region, as when only some keys are unavailable. */
+  readonly failedOutsideGap: number | null;
   /** The latencies before the first fault. They leave out the operations that had to open a connection. */
   readonly beforeFault: Readonly<Record<'reads' | 'writes', Quantiles & { readonly count: number }>> | null;
   /** How often a node became a leader while the clients ran. */
@@ -45,9 +47,15 @@ export function measureFaults({ plan, recorded, lostLines, events, startMs }: Lo
     );
 
   const { regions = [] } = plan;
-  const byRegion = regions.flatMap((region, group) => {
-    const gap = measure(writes.filter(({ client }) => client % regions.length === group));
-    return gap === null ? [] : [{ ...gap, region }];
+  const downtime = measure(writes);
+  const findGroup = ({ client }: Recorded): number => client % regions.length;
+  const gaps = regions.map((_, group) => measure(writes.filter((write) => findGroup(write) === group)));
+  const byRegion = gaps.flatMap((gap, group) => (gap === null ? [] : [{ ...gap, region: regions[group]! }]));
+
+  const failedOutside = writes.filter((write) => {
+    const { outcome, startMs: beganMs } = write.operation;
+    const { fromMs = 0, ms = 0 } = (regions.length === 0 ? downtime : gaps[findGroup(write)]) ?? {};
+    return outcome !== 'ok' && (beganMs! < fromMs || beganMs! > fromMs + ms + 1);
   });
 
   const healthy = listHealthy(recorded, events.find(disturbs)?.tMs ?? Infinity);
@@ -57,8 +65,9 @@ export function measureFaults({ plan, recorded, lostLines, events, startMs }: Lo
   };
 
   return {
-    downtime: measure(writes),
+    downtime,
     regionDowntime: byRegion.toSorted(compareGaps)[0] ?? null,
+    failedOutsideGap: failedOutside.length,
     beforeFault: { reads: summarize(true), writes: summarize(false) },
     failovers: events.filter(({ name, tMs }) => name === 'promoted' && tMs <= endMs).length,
   };

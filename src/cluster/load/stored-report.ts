@@ -18,6 +18,7 @@ const unmeasured: Partial<LoadDocument> = {
   lostEdits: null,
   downtime: null,
   regionDowntime: null,
+  failedOutsideGap: null,
   beforeFault: null,
   failovers: null,
   converged: null,

@@ -36,7 +36,7 @@ test.for([
   ],
   ['one write has no gap', '+', null],
 ] as const)('downtime: %s', ([, course, downtime]) => {
-  expect(measure(course).downtime).toEqual(downtime);
+  expect(measure(course).downtime).toEqual(downtime && { ...downtime, fromMs: expect.any(Number) });
 });
 
 test('a region that cannot write shows although the others can', () => {
@@ -44,6 +44,12 @@ test('a region that cannot write shows although the others can', () => {
     downtime: { ms: 200, recovered: true },
     regionDowntime: { region: 'eu', ms: 800, recovered: true },
   });
+});
+
+test('writes that fail between acknowledgements are counted beside the downtime', () => {
+  expect(measure('++???++').failedOutsideGap).toBe(0);
+  expect(measure('++???').failedOutsideGap).toBe(0);
+  expect(measure('+?+??+?+?+')).toMatchObject({ downtime: { ms: 300, fromMs: 210 }, failedOutsideGap: 3 });
 });
 
 test('latency is taken before the first fault, on open connections; failovers count until the clients end', () => {

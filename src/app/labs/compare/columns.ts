@@ -29,6 +29,9 @@ const percent: Unit = { suffix: ' %', format: (share) => (share > 0 && share < 1
 /** Each region writes less often than all together, so its longest gap is longer by up to this time. */
 const regionSlackMs = 400;
 
+/** So many writes may be under way when an outage begins. */
+const inFlightWrites = 5;
+
 const columns: readonly Column[] = [
   defineFigure(
     'lostWrites',
@@ -56,6 +59,13 @@ const columns: readonly Column[] = [
     'the same for the clients of the region that was down longest',
     (runs) =>
       runs.every((run) => (run.regionDowntimeMs ?? 0) <= (run.downtimeMs ?? 0) + regionSlackMs) ? '' : null,
+  ),
+  defineFigure(
+    'failedWrites',
+    'failed writes',
+    pieces,
+    'writes that were refused or timed out; shown because some failed outside the downtime',
+    (runs) => (runs.every(({ failedOutsideGap }) => failedOutsideGap <= inFlightWrites) ? '' : null),
   ),
   defineFigure('failovers', 'failovers', pieces, 'how often another node became the leader', (runs) => {
     const failovers = runs[0]!.failovers!;

@@ -8,6 +8,7 @@ export const figureNames = [
   'lostEdits',
   'downtimeMs',
   'regionDowntimeMs',
+  'failedWrites',
   'failovers',
   'staleReadsPercent',
   'writeP50Ms',
@@ -21,6 +22,8 @@ export type FigureName = (typeof figureNames)[number];
 /** A downtime is `Infinity` if writes never recovered. */
 export interface RunFigures extends Readonly<Record<FigureName, number | null>> {
   readonly acknowledgedWrites: number;
+  /** The failed writes that the downtime does not account for. */
+  readonly failedOutsideGap: number;
   /** If writes never recovered: how long they had failed when the story ended. */
   readonly failingForMs: number | null;
   readonly converged: boolean | null;
@@ -46,6 +49,8 @@ export function readFigures(report: LoadReport): RunFigures {
     downtimeMs: readGap(downtime),
     regionDowntimeMs: readGap(regionDowntime),
     failingForMs: [downtime, regionDowntime].find((gap) => gap?.recovered === false)?.ms ?? null,
+    failedWrites: report.writes.refused + report.writes.unknown,
+    failedOutsideGap: report.failedOutsideGap!,
     failovers,
     staleReadsPercent: isStalenessKnown ? (100 * staleReads) / looks.stale! : null,
     writeP50Ms: writes.p50,

@@ -11,7 +11,8 @@ import { plain } from '../../../../src/lib/style.ts';
 function runWith(changes = {}) {
   const latency = { p50: 22.4, p99: 30, count: 50 };
   return readFigures({
-    writes: { ok: 100 },
+    writes: { ok: 100, refused: 10, unknown: 20 },
+    failedOutsideGap: 1,
     lostWrites: 0,
     lostEdits: 0,
     downtime: { ms: 2000, recovered: true },
@@ -94,9 +95,9 @@ test('what is not known is never 0, and is never folded away', () => {
   });
 });
 
-test('one bad run shows: a stale read, a region that is down, an outage without an end', () => {
+test('one bad run shows: a stale read, some keys or a region down, an outage without an end', () => {
   const runs = [
-    runWith({ staleReads: 1 }),
+    runWith({ staleReads: 1, failedOutsideGap: 20 }),
     runWith({ regionDowntime: { ms: 6000, recovered: true } }),
     runWith(never),
   ];
@@ -104,6 +105,7 @@ test('one bad run shows: a stale read, a region that is down, an outage without 
   expect(Object.fromEntries(columns.map(({ title, cells }) => [title, cells[0].text]))).toMatchObject({
     'stale reads': '0 % (0–<1)',
     downtime: '2.0 s (2.0–never)',
+    'failed writes': '30',
     'worst region': '6.0 s (2.1–never)',
   });
 });
