@@ -3,7 +3,7 @@ import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 import { exactDuration, formatDuration, parseDuration, waitable } from '../../../lib/duration.ts';
 import type { CommandResult, Context } from '../../cli/command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import { badWritesLimit } from './wait-limit.ts';
+import { badWritesLimit } from '../shared/wait-limit.ts';
 
 /** `wait writes [LIMIT]`. `operands`: the words after `writes`. */
 export async function runWaitWrites(context: Context, operands: readonly string[]): Promise<CommandResult> {

@@ -8,7 +8,7 @@ import { openCluster } from '../../../modes/open-cluster.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { syncFollowerMissing } from '../../../replication/single-leader/observer/write-obstacle.ts';
 import { countSyncFollowers } from '../../../replication/single-leader/servers/options.ts';
-import { findWritesLimit } from '../../commands/checks/wait-limit.ts';
+import { findWritesLimit } from '../../commands/shared/wait-limit.ts';
 import type { CommandLine } from '../lab.ts';
 import type { RunDir } from '../run/run-dir.ts';
 

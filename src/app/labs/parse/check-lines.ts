@@ -3,7 +3,7 @@ import { didYouMean } from '../../../lib/closest-word.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
-import { badWritesLimit, findWritesLimit } from '../../commands/checks/wait-limit.ts';
+import { badWritesLimit, findWritesLimit } from '../../commands/shared/wait-limit.ts';
 import { clusterCommands } from '../../commands/commands.ts';
 import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';

@@ -2,7 +2,7 @@
  * The rules that concern a lab as a whole. Each says that something is missing. That is known only if the lines where it
  * belongs could be read, so a rule keeps quiet if they have a mistake.
  */
-import { findWritesLimit } from '../../commands/checks/wait-limit.ts';
+import { findWritesLimit } from '../../commands/shared/wait-limit.ts';
 import { chaptersOf, listPlainExplanations, type LabPart, type Section } from '../lab.ts';
 import { adviseOnCommandInText, findCommandsInText } from './commands-in-text.ts';
 import type { MistakeList } from './mistake.ts';
