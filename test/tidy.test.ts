@@ -28,12 +28,13 @@ describe('folders', () => {
     ).toEqual([]);
   });
 
-  test('only commands and app/testing import from a group of commands, and a screen not even from shared/', () => {
+  test('only commands, app/testing and compare import from a group of commands, and a screen not even from shared/', () => {
     const breaches = [];
     for (const [path, imported] of listLocalImports(source)) {
       const folder = /^src\/app\/commands\/([^/]+)\//.exec(imported)?.[1];
-      // app/testing starts its clusters with the code of `up`.
-      const mayUseGroups = /^src\/app\/(?:commands\/(?!shared\/)|\w+\/commands\/|testing\/)/.test(path);
+      // app/testing starts its clusters with the code of `up`, and `compare` checks its settings with that of `up` and `load`.
+      const mayUseGroups =
+        /^src\/app\/(?:commands\/(?!shared\/)|\w+\/commands\/|testing\/|labs\/compare\/)/.test(path);
       const mayShare = folder === 'shared' && !/^src\/app\/(?:watch|labs\/screens)\//.test(path);
       if (folder !== undefined && !mayUseGroups && !mayShare) breaches.push(`${path} -> ${imported}`);
     }

@@ -7,20 +7,20 @@ import { shell } from './replab.ts';
 /** Returns for each figure its values in the order of the rows. A timeout of 5 s keeps a busy machine from failing writes. */
 async function measure(sample: string) {
   const words = /^\$ replab (.*)/.exec(sample)[1].split(' ');
-  const { exit, stdout } = await shell().run(
-    [...words, '--set', 'within=5s', '--repeat', '1', '--jobs', '1', '--json'],
-    { timeoutMs: 280_000 },
-  );
+  const more = ['--set', 'within=5s', '--repeat', '1', '--jobs', '1', '--json'];
+  const { exit, stdout } = await shell().run([...words, ...more]);
   expect(exit, stdout).toBe(0);
-  const runs = JSON.parse(stdout).rows.map((row) => row.runs[0]);
+  const { rows } = JSON.parse(stdout) as { rows: { runs: Record<string, number>[] }[] };
+  const runs = rows.map((row) => row.runs[0]);
   return Object.fromEntries(Object.keys(runs[0]).map((name) => [name, runs.map((run) => run[name])]));
 }
 
+const areInstalled = await Promise.all(['postgres', 'mysql', 'redis', 'etcd'].map(isEngineInstalled));
 const some = expect.toSatisfy((value) => value > 0);
-const above = (limit: number) => expect.toSatisfy((value) => value > limit);
+const above = (limit: number): unknown => expect.toSatisfy((value) => value > limit);
 const anything = expect.anything();
 
-describe('the trade-offs of the manual', { tags: 'full', timeout: 300_000 }, () => {
+describe('the trade-offs of the manual', { tags: 'full' }, () => {
   test('synchronous replication', async () => {
     const sample = findSample('docs/trade-offs.md', 'sync=0,1,all');
     for (const line of findSample('README.md', 'sync=0,1,all').split('\n')) expect(sample).toContain(line);
@@ -65,6 +65,7 @@ describe('the trade-offs of the manual', { tags: 'full', timeout: 300_000 }, () 
   test('quorums', async () => {
     expect(await measure(findSample('docs/trade-offs.md', '--vary r+w='))).toMatchObject({
       staleReadsPercent: [some, 0, 0, 0],
+      failedReads: [0, anything, 0, some],
       downtimeMs: [anything, anything, above(2900), anything],
     });
   });
@@ -75,7 +76,7 @@ describe('the trade-offs of the manual', { tags: 'full', timeout: 300_000 }, () 
     expect(failedWrites[0]).toBeGreaterThan(failedWrites[1]);
   });
 
-  test.runIf(['postgres', 'mysql', 'redis', 'etcd'].every(isEngineInstalled))('five engines', async () => {
+  test.runIf(areInstalled.every(Boolean))('five engines', async () => {
     expect(await measure(findSample('docs/trade-offs.md', '--vary engine='))).toMatchObject({
       lostWrites: [0, 0, 0, 0, 0],
       converged: [true, true, true, true, true],

@@ -1,9 +1,16 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { Spread } from '../../src/app/labs/compare/sheet.ts';
 import { tempDir, until } from '../support/until.ts';
 import { kept } from './labs.ts';
-import { shell } from './replab.ts';
+import { shell, type Shell } from './replab.ts';
+
+interface Printed {
+  story: { sentence: string };
+  rows: (Record<'lostWrites' | 'downtimeMs', Spread> & Record<'runs' | 'failures', object[]>)[];
+  notes: string[];
+}
 
 function writeStory(text: string) {
   const file = join(tempDir(), 'my story.replab');
@@ -11,7 +18,7 @@ function writeStory(text: string) {
   return file;
 }
 
-async function expectNothingLeft(own) {
+async function expectNothingLeft(own: Shell) {
   expect(kept(own)).toEqual([]);
   expect((await own.run(['doctor', '--expect-clean'])).exit).toBe(0);
 }
@@ -70,7 +77,7 @@ describe('compare', () => {
     const plot = join(tempDir(), 'plot.svg');
     const words = ['--vary', 'sync+engine=0+replab,1+replab,0+etcd', '--repeat', '1', '--report', plot];
     const { exit, stdout } = await own.run(['compare', story, ...words, '--json']);
-    const { rows, story: told } = JSON.parse(stdout);
+    const { rows, story: told } = JSON.parse(stdout) as Printed;
     expect(exit, stdout).toBe(0);
     expect(told.sentence).toBe('The leader is cut off, and replaced.');
 
@@ -101,7 +108,7 @@ describe('compare', () => {
     await until(() => running.seen.stderr.includes('1 of 50 runs'));
     running.child.kill('SIGINT');
     const { exit, stdout } = await running.ended;
-    const { rows, notes } = JSON.parse(stdout);
+    const { rows, notes } = JSON.parse(stdout) as Printed;
     expect([exit, rows[0].failures, notes.at(-1)]).toEqual([130, [], 'The comparison was interrupted.']);
     expect(rows[0].lostWrites.max).toBe(0);
     await expectNothingLeft(own);

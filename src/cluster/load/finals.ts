@@ -105,9 +105,9 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
 }
 
 /** False if two final reads of a key differ. True needs the reads of all nodes. */
-function judgeConvergence(finalReads: readonly Operation[], isEachNodeRead: boolean): boolean | null {
+function judgeConvergence(reads: readonly Operation[], isEachNodeRead: boolean): boolean | null {
   const firstByKey = new Map<string | null, Value>();
-  for (const { key, output } of finalReads)
+  for (const { key, output } of reads)
     if (!isDeepStrictEqual(firstByKey.getOrInsert(key, output), output)) return false;
   return isEachNodeRead ? true : null;
 }

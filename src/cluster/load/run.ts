@@ -90,13 +90,7 @@ export async function runLoad(
     const wholeHistory = { header, operations, keyed: false, logs: finals.logs, happened };
     options.onHistory?.(wholeHistory);
     const found = findAnomalies(wholeHistory, { outcomes, finals, findLosses: workload.findLosses });
-    const faultFigures = measureFaults({
-      plan,
-      recorded,
-      lostLines: found.lostLines,
-      events: events.map((event) => ({ ...event, tMs: event.tMs - beganTMs })),
-      startMs: clients.startMs,
-    });
+    const timed = events.map((event) => ({ ...event, tMs: event.tMs - beganTMs }));
     return reportOf({
       id,
       plan,
@@ -109,7 +103,7 @@ export async function runLoad(
       recorded,
       found,
       lostInCluster: atEnd && countClusterLosses(atStart, atEnd),
-      faultFigures,
+      faultFigures: measureFaults({ ...clients, ...found, plan, recorded, events: timed }),
       converged: finals.converged,
       finals: finals.nodes,
       doubt: finals.doubt,

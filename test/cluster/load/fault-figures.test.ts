@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { measureFaults } from '../../../src/cluster/load/fault-figures.ts';
 
 /** One write each 100 ms: `+` survives, `x` is acknowledged and lost, `?` times out. The regions take turns. */
-function measure(course: string, { regions = undefined, events = [] } = {}) {
+function measure(course: string, { regions, events = [] }: { regions?: string[]; events?: object[] } = {}) {
   const recorded = course.split('').map((sign, i) => ({
     client: i % (regions?.length ?? 1),
     isRead: false,

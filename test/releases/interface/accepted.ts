@@ -66,8 +66,8 @@ export const accepted: readonly Accepted[] = [
     why: 'It is the topic of the new finding that writes are blocked, for which the changelog has the step.',
   },
   {
-    difference: /^library: .*\.(code|why): can now be 'init-changed'$/,
-    why: 'It is the code of a new refusal, for which the changelog has the step.',
+    difference: /^library: .*\.(code|why): can now be 'init-changed'\|'no-writing-load'$/,
+    why: 'The first is the code of a new refusal, for which the changelog has the step. Only the new `wait writes` gives the second.',
   },
   {
     difference:

@@ -5,13 +5,13 @@ import { createRng } from '../../../src/lib/rng.ts';
 import { shop } from '../../../src/verify/workloads/shop.ts';
 
 /** Operations one after another: `['write', 'o1', '1']`, and `['final', 'o1', value, node]`. */
-function count(steps, isComplete = true) {
+function count(steps: readonly (readonly unknown[])[], isComplete = true) {
   const operations = steps.map(([f, key, value, node = 'n1'], id) => ({
     id,
     process: id,
     session: `u${id}`,
     f: f === 'write' ? f : 'read',
-    key: `l1/${key}`,
+    key: `l1/${String(key)}`,
     input: f === 'write' ? value : null,
     output: value,
     outcome: 'ok',

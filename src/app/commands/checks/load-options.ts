@@ -65,6 +65,11 @@ const defaultSettleMs = 2000;
 /** A database server that returns may have to be rewound, or copied again. */
 const healedSettleMs = 15_000;
 
+const settleOption = duration(
+  `the longest time to wait for nodes to catch up before the final reads; ${formatDuration(healedSettleMs)} with --heal`,
+  defaultSettleMs,
+);
+
 /** The options that describe a load. */
 export const loadOptions = {
   clients: {
@@ -91,11 +96,10 @@ export const loadOptions = {
   'as-prefix': withFallback(asPrefix, 'u'),
   pipeline: integerOr('maximum operations in flight per client', 1, 1000, 1),
   within: duration('the longest time for one operation', 2000),
-  settle: parsedOption(
-    'DURATION',
-    `the longest time to wait for nodes to catch up before the final reads; ${formatDuration(defaultSettleMs)}, or ${formatDuration(healedSettleMs)} with --heal`,
-    duration('', 0).parse,
-  ),
+  settle: {
+    ...settleOption,
+    parse: (given: string | undefined) => (given === undefined ? null : settleOption.parse(given)),
+  },
   min: integerOr('mark the result `thin` if fewer operations are acknowledged', 0, 1_000_000, 20),
 } as const;
 

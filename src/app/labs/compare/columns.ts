@@ -67,6 +67,13 @@ const columns: readonly Column[] = [
     'writes that were refused or timed out; shown because some failed outside the downtime',
     (runs) => (runs.every(({ failedOutsideGap }) => failedOutsideGap <= inFlightWrites) ? '' : null),
   ),
+  defineFigure(
+    'failedReads',
+    'failed reads',
+    pieces,
+    'reads that were refused or timed out; shown because reads failed more often than writes',
+    (runs) => (runs.some(failsMoreReads) ? null : ''),
+  ),
   defineFigure('failovers', 'failovers', pieces, 'how often another node became the leader', (runs) => {
     const failovers = runs[0]!.failovers!;
     if (runs.some((run) => run.failovers !== failovers)) return null;
@@ -90,12 +97,11 @@ const columns: readonly Column[] = [
     title: 'converged',
     meaning: 'whether all nodes came to have the same data after healing, without a `repair`',
     describe(runs) {
-      const [yes, no] = [true, false].map(
-        (value) => runs.filter(({ converged }) => converged === value).length,
-      );
-      const whole = yes === runs.length ? 'yes' : no === runs.length ? 'no' : null;
+      const known = runs.filter(({ converged }) => converged !== null);
+      const yes = known.filter(({ converged }) => converged).length;
+      const share = yes === 0 ? 'no' : yes === known.length ? 'yes' : `in ${yes} of ${known.length}`;
       return {
-        text: whole ?? (yes! + no! === 0 ? 'not known' : `in ${yes} of ${runs.length}`),
+        text: known.length === 0 ? 'not known' : share + describeUnknown(runs.length - known.length),
         spread: null,
       };
     },
@@ -119,9 +125,25 @@ function defineFigure(
     const median = spread.median === Infinity ? 'never recovered' : `${format(spread.median)}${suffix}`;
     const range = min === max ? '' : ` (${min}–${max})`;
     const unknown = runs.filter((run) => run[name] === null).length;
-    return { text: `${median}${range}${unknown === 0 ? '' : `, ${unknown} not known`}`, spread };
+    return { text: `${median}${range}${describeUnknown(unknown)}`, spread };
   };
   return { title, meaning, describe, fold };
+}
+
+/** Downtime counts only writes, so it hides that `--r all` cannot read while a node is away. */
+function failsMoreReads({
+  failedReads,
+  answeredReads,
+  failedWrites,
+  acknowledgedWrites,
+}: RunFigures): boolean {
+  const ofReads = failedReads! / (failedReads! + answeredReads);
+  const ofWrites = failedWrites! / (failedWrites! + acknowledgedWrites);
+  return ofReads > ofWrites + 0.1;
+}
+
+function describeUnknown(runs: number): string {
+  return runs === 0 ? '' : `, ${runs} not known`;
 }
 
 /** The columns for these rows, and the sentences of those that are folded. */

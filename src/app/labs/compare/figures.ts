@@ -9,6 +9,7 @@ export const figureNames = [
   'downtimeMs',
   'regionDowntimeMs',
   'failedWrites',
+  'failedReads',
   'failovers',
   'staleReadsPercent',
   'writeP50Ms',
@@ -22,6 +23,7 @@ export type FigureName = (typeof figureNames)[number];
 /** A downtime is `Infinity` if writes never recovered. */
 export interface RunFigures extends Readonly<Record<FigureName, number | null>> {
   readonly acknowledgedWrites: number;
+  readonly answeredReads: number;
   /** The failed writes that the downtime does not account for. */
   readonly failedOutsideGap: number;
   /** If writes never recovered: how long they had failed when the story ended. */
@@ -44,12 +46,14 @@ export function readFigures(report: LoadReport): RunFigures {
   const isStalenessKnown = knowsLosses && staleReads !== null && Boolean(looks.stale);
   return {
     acknowledgedWrites: report.writes.ok,
+    answeredReads: report.reads.ok,
     lostWrites,
     lostEdits,
     downtimeMs: readGap(downtime),
     regionDowntimeMs: readGap(regionDowntime),
     failingForMs: [downtime, regionDowntime].find((gap) => gap?.recovered === false)?.ms ?? null,
     failedWrites: report.writes.refused + report.writes.unknown,
+    failedReads: report.reads.refused + report.reads.unknown,
     failedOutsideGap: report.failedOutsideGap!,
     failovers,
     staleReadsPercent: isStalenessKnown ? (100 * staleReads) / looks.stale! : null,

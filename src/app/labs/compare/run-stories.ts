@@ -134,7 +134,7 @@ function recordRun(row: Row, steps: readonly LabStep[], seed: number): void {
     return;
   }
 
-  const documents = steps.map(({ document }) => document as Partial<LoadDocument> | null);
+  const documents = steps.map(({ document }): Partial<LoadDocument> | null => document);
   const report = documents.findLast((document) => document?.schema === 'replab.load/1') as LoadDocument;
   row.runs.push({ seed, ...readFigures(report) });
 

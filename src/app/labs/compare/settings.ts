@@ -32,7 +32,7 @@ export interface Choice {
 const notSettings = new Set(['program', 'setup', 'foreground', 'port', 'for', 'ops', 'max-history', 'heal']);
 
 /** If both commands have an option, such as `r`, it is that of `up`. */
-export const settingOptions: ReadonlyMap<string, Option<unknown>> = new Map(
+const settingOptions: ReadonlyMap<string, Option<unknown>> = new Map(
   Object.entries({ ...loadOptions, ...upCommand.options }).filter(([name]) => !notSettings.has(name)),
 );
 

@@ -12,6 +12,7 @@ function runWith(changes = {}) {
   const latency = { p50: 22.4, p99: 30, count: 50 };
   return readFigures({
     writes: { ok: 100, refused: 10, unknown: 20 },
+    reads: { ok: 100, refused: 0, unknown: 30 },
     failedOutsideGap: 1,
     lostWrites: 0,
     lostEdits: 0,
@@ -26,7 +27,7 @@ function runWith(changes = {}) {
   } as never);
 }
 
-function compare(rows, repeat = 3) {
+function compare(rows: Record<string, object>, repeat = 3) {
   const story = { sentence: 'n1 crashes.', lab: { file: 'crash.replab' }, commands: [] };
   const filled = Object.entries(rows).map(([text, row]) => ({
     choices: [{ text }],
@@ -36,7 +37,7 @@ function compare(rows, repeat = 3) {
     remarks: [],
     failures: [],
     runs: [],
-    ...(row as object),
+    ...row,
   }));
   return { story, varied: ['sync'], fixed: {}, repeat, rows: filled, remarks: [] } as never;
 }
@@ -90,14 +91,14 @@ test('what is not known is never 0, and is never folded away', () => {
     'lost edits': ['not known', '0, 1 not known', 'failed'],
     downtime: ['not known', '2.0 s, 1 not known', 'failed'],
     'stale reads': ['not known', '0 %, 1 not known', 'failed'],
-    converged: ['not known', 'in 1 of 2', 'failed'],
+    converged: ['not known', 'yes, 1 not known', 'failed'],
     runs: ['2/2', '2/2', '0/2'],
   });
 });
 
 test('one bad run shows: a stale read, some keys or a region down, an outage without an end', () => {
   const runs = [
-    runWith({ staleReads: 1, failedOutsideGap: 20 }),
+    runWith({ staleReads: 1, failedOutsideGap: 20, reads: { ok: 50, refused: 80, unknown: 0 } }),
     runWith({ regionDowntime: { ms: 6000, recovered: true } }),
     runWith(never),
   ];
@@ -106,6 +107,7 @@ test('one bad run shows: a stale read, some keys or a region down, an outage wit
     'stale reads': '0 % (0–<1)',
     downtime: '2.0 s (2.0–never)',
     'failed writes': '30',
+    'failed reads': '30 (30–80)',
     'worst region': '6.0 s (2.1–never)',
   });
 });
@@ -122,7 +124,7 @@ test('JSON, CSV and Markdown have the same figures', () => {
   const [head, ...lines] = formatFiguresAsCsv(syncs)
     .split('\n')
     .map((line) => line.split(','));
-  const readColumn = (title) => lines.map((line) => line[head.indexOf(title)]);
+  const readColumn = (title: string) => lines.map((line) => line[head.indexOf(title)]);
   expect(readColumn('lostWrites.median')).toEqual(['16', '0', '']);
   expect(readColumn('downtimeMs.max')).toEqual(['2000', 'Infinity', '']);
 
