@@ -6,7 +6,7 @@ import { isFaultStart, type ClusterEvent } from '../../model/event.ts';
 import { endsProcess } from '../../model/node-states.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import { compareGaps, measureDowntime, type WriteGap } from './downtime.ts';
+import { compareGaps, measureWriteGap, type WriteGap } from './write-gap.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import type { Recorded } from './report.ts';
 
@@ -40,7 +40,7 @@ export function measureFaults({ plan, recorded, lostLines, events, startMs }: Lo
   const writes = recorded.filter(({ isRead }) => !isRead);
   const survives = ({ outcome, line }: Operation): boolean => outcome === 'ok' && !lostLines.has(line);
   const measure = (some: readonly Recorded[]): WriteGap | null =>
-    measureDowntime(
+    measureWriteGap(
       some.map(({ operation }) => operation),
       survives,
       { startMs, endMs },

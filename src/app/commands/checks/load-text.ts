@@ -4,7 +4,7 @@ import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
 import { casMismatch, countMismatches, type LoadReport, type Side } from '../../../cluster/load/report.ts';
 import type { LoadPlan } from '../../../cluster/control/load-plan.ts';
-import type { WriteGap } from '../../../cluster/load/downtime.ts';
+import type { WriteGap } from '../../../cluster/load/write-gap.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import type { Style } from '../../../lib/style.ts';
 import { listVisibility } from './visibility-text.ts';
@@ -43,7 +43,7 @@ export function loadText(
     // Without a log, a session asks more replicas instead. That shows in the latency of reads.
     ...(rules.hasCommonLog ? costLines(report) : []),
     ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
-    ...describeDowntime(report, style),
+    ...describeWriteGap(report, style),
     ...anomalyLines(report, style),
     ...stalenessLines(report, style),
     ...describeConvergence(report, style),
@@ -80,7 +80,7 @@ function describeClients({ clients, regions }: LoadPlan): string {
   return regions === undefined ? count(clients, 'client') : `clients in ${joinWithAnd(regions)}`;
 }
 
-function describeDowntime({ downtime, regionDowntime }: LoadReport, style: Style): readonly string[] {
+function describeWriteGap({ downtime, regionDowntime }: LoadReport, style: Style): readonly string[] {
   if (downtime === null) return [];
   const format = ({ ms, recovered }: WriteGap): string =>
     recovered ? formatDuration(ms) : style.bad(`never recovered (${formatDuration(ms)} until the end)`);

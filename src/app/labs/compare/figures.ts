@@ -1,5 +1,5 @@
 /** The figures of one run, and their median and range over the runs of a row. A figure that is not known is null, never 0. */
-import type { WriteGap } from '../../../cluster/load/downtime.ts';
+import type { WriteGap } from '../../../cluster/load/write-gap.ts';
 import type { LoadReport } from '../../../cluster/load/report.ts';
 import type { Spread } from './sheet.ts';
 

@@ -23,7 +23,7 @@ const openGapMs = 1000;
  * `writes`: those that the clients began between `startMs` and `endMs`. The time before the first acknowledgement, and that after
  * the last one, count only if a write has failed in them. Null: there are too few writes for a gap.
  */
-export function measureDowntime(
+export function measureWriteGap(
   writes: readonly Operation[],
   survives: (write: Operation) => boolean,
   { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
