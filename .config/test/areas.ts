@@ -61,7 +61,7 @@ const areas: Readonly<Record<string, Area>> = {
 const mixedFiles: readonly string[] = [
   'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,exact-values,held-writes,incidents,labs,logins,mysql,row-reset,versions}',
   'e2e/engines/mysql-clients/*',
-  'e2e/{as-app,baseline,datasets,drill,drill-failovers,drill-lose-reply,example-apps,failed-reader,later-losses,package,platforms,run,smoke,sweep*}',
+  'e2e/{as-app,baseline,compare-recount,datasets,drill,drill-failovers,drill-lose-reply,example-apps,failed-reader,later-losses,package,platforms,run,smoke,sweep*}',
   'e2e/{clients/resp-traps,diff-damage,reading-servers}',
   '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];

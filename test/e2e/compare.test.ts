@@ -1,9 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Spread } from '../../src/app/labs/compare/sheet.ts';
 import { tempDir, until } from '../support/until.ts';
-import { kept } from './labs.ts';
+import { kept, labsDir } from './labs.ts';
 import { shell, type Shell } from './replab.ts';
 
 interface Printed {
@@ -37,7 +37,12 @@ describe('compare', () => {
     ['--vary sync=0,,1', 'a value before and after each comma'],
     ['--vary r+w=1+2+3', 'one value for r+w'],
     ['--vary sync=0,1 --set sync=1', 'given twice'],
-    ['--vary w=1,2', 'It belongs to --mode leaderless'],
+    ['--vary w=1,2', 'It belongs to `--set mode=leaderless`'],
+    ['--engine postgres', '`--set engine=VALUE`'],
+    ['--vary guarantee=read-your-writes,banana', 'banana'],
+    ['--vary clients=2,5', 'a client in each of the 3 regions'],
+    ['--vary keys=1,100', 'cannot set --keys'],
+    ['--vary timeout=1s,5s', 'election-timeout'],
     ['--set setup=true', 'cannot set --setup'],
     ['crsh', 'Did you mean crash?'],
     ['--report out.png', 'ends in .html or .svg'],
@@ -45,11 +50,14 @@ describe('compare', () => {
     const own = shell();
     const { exit, stderr } = await own.say(['compare', ...line.split(' ')]);
     expect(stderr.replaceAll(/\s+/g, ' ')).toContain(reason);
-    expect([exit, kept(own)]).toEqual([3, []]);
+    expect([exit, existsSync(labsDir(own))]).toEqual([3, false]);
   });
 
   test.for([
     ['up\nload set --background\n', 'Only the workload `shop`'],
+    ['up\nload shop --for 2s\nkill n1\n', 'must run during the whole story'],
+    ['up\nload shop --background --for 2s\nkill n1\n', 'must run during the whole story'],
+    ['up\nload shop --background\nload stop\nkill n1\n', 'The clients have stopped'],
     ['up\ndown\nup\n', 'only one `up`'],
     ['up\nsleep soon\n', 'sleep'],
   ])('refuses the story %j', async ([text, reason]) => {
@@ -75,13 +83,13 @@ describe('compare', () => {
     );
     const own = shell();
     const plot = join(tempDir(), 'plot.svg');
-    const words = ['--vary', 'sync+engine=0+replab,1+replab,0+etcd', '--repeat', '1', '--report', plot];
+    const words = ['--vary', 'sync=0,1', '--vary', 'engine=replab,etcd', '--repeat', '1', '--report', plot];
     const { exit, stdout } = await own.run(['compare', story, ...words, '--json']);
     const { rows, story: told } = JSON.parse(stdout) as Printed;
     expect(exit, stdout).toBe(0);
     expect(told.sentence).toBe('The leader is cut off, and replaced.');
 
-    const [asynchronous, synchronous, etcd] = rows;
+    const [asynchronous, etcd, synchronous] = rows;
     expect(asynchronous.lostWrites.median).toBeGreaterThan(0);
     expect(synchronous.runs).toMatchObject([{ lostWrites: 0, lostEdits: 0, failovers: 1, converged: true }]);
     expect(synchronous.downtimeMs.median).toBeGreaterThan(2900);
@@ -92,6 +100,14 @@ describe('compare', () => {
     });
     expect(readFileSync(plot, 'utf8')).toContain('lost writes');
     await expectNothingLeft(own);
+  });
+
+  test('a story that ends with its fault still shows the outage', async () => {
+    const story = writeStory('up --nodes 2 --sync 1\nload shop --background --min 1 --within 1s\nkill n2\n');
+    const { stdout } = await shell().run(['compare', story, '--repeat', '1', '--json']);
+    expect(JSON.parse(stdout)).toMatchObject({
+      rows: [{ downtimeMs: { median: 'never' }, lostWrites: { max: 0 }, failedWrites: null }],
+    });
   });
 
   test('a story with a wrong line has no figures, and is not repeated', async () => {
@@ -105,7 +121,7 @@ describe('compare', () => {
     const own = shell();
     const story = writeStory('up --nodes 1\nsleep 1s\n');
     const running = own.start(['compare', story, '--repeat', '50', '--json']);
-    await until(() => running.seen.stderr.includes('1 of 50 runs'));
+    await until('the first run', () => running.seen.stderr.includes('1 of 50 runs'));
     running.child.kill('SIGINT');
     const { exit, stdout } = await running.ended;
     const { rows, notes } = JSON.parse(stdout) as Printed;

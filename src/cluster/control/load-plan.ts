@@ -30,7 +30,7 @@ export interface LoadPlan {
   /** The region of its clients; null: next to the nodes. */
   readonly region: string | null;
   /** The clients take these regions in turn: the client with the number 0 is in the first. Absent: all are in `region`. */
-  readonly regions?: readonly string[];
+  readonly regions?: readonly string[] | undefined;
   /** The guarantees for sessions: the value of `--guarantee`, or empty. */
   readonly guarantee: string;
   /** How long a read waits when the replica is behind the session. */
@@ -53,3 +53,11 @@ export const loadLimits = {
   /** For a load without `forMs` and `ops`, which its user may have forgotten. */
   endlessHistoryBytes: 50_000_000,
 } as const;
+
+/** The region of the client with this number, from 0; null if it is beside the nodes. */
+export function regionOfClient(
+  { regions, region }: Pick<LoadPlan, 'regions' | 'region'>,
+  client: number,
+): string | null {
+  return regions?.[client % regions.length] ?? region;
+}

@@ -18,7 +18,7 @@ import { parseReadPolicy } from '../client/session/read-policy.ts';
 import { firstState, type SessionCounts } from '../client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../client/node-connection.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { LoadPlan } from '../control/load-plan.ts';
+import { regionOfClient, type LoadPlan } from '../control/load-plan.ts';
 import type { WriteWatch } from '../client/load-rules.ts';
 
 export interface Actor {
@@ -63,8 +63,8 @@ export interface ActorOptions {
 const usualTries = 20;
 
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
-  const { read, regions, guarantee, waitMs } = plan;
-  const region = regions?.[client % regions.length] ?? plan.region;
+  const { read, guarantee, waitMs } = plan;
+  const region = regionOfClient(plan, client);
   // A name costs an extra command, so a session has one only if needed: for guarantees, for nodes that tell users
   // apart, or for contexts. A named session sends the version vector that it has read with each write, which replaces
   // those versions. So siblings do not pile up: a key has at most about one for each client.

@@ -15,7 +15,7 @@ import { visibilityTimes } from '../../verify/checkers/staleness/visibility.ts';
 import type { History, Operation, WriteOutcomes } from '../../verify/history/operation.ts';
 import type { Workload } from '../../verify/workloads/workload.ts';
 import type { Finals } from './finals.ts';
-import { countShownLosses, findCheckedLosses, type Losses } from './losses.ts';
+import { countLossesInFinalReads, countLossesByChecker, type Losses } from './losses.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
@@ -69,10 +69,10 @@ const isTimeUp = (): boolean => false;
 /** The header names the claims and the model (the type of the keys, such as register). Without a model, nothing is counted. */
 export function findAnomalies(history: History, { outcomes, finals, findLosses }: LossEvidence = {}): Found {
   const { model, claims = [] } = history.header;
-  const shown = finals?.isComplete === true ? findLosses?.(history.operations) : undefined;
+  const lost = finals?.isComplete === true ? findLosses?.(history.operations) : undefined;
   // Checkers pass over operations that did not happen, and the others keep their ids.
   const operations = history.operations.map((operation): Operation =>
-    shown?.isFreshnessJudged(operation.key) === false ? { ...operation, outcome: 'fail' } : operation,
+    lost?.isFreshnessJudged(operation.key) === false ? { ...operation, outcome: 'fail' } : operation,
   );
   const judged = { ...history, operations: model === undefined ? [] : operations };
   const subject = subjectOf(judged, { kind: (model ?? 'register') as SubjectKind });
@@ -95,8 +95,8 @@ export function findAnomalies(history: History, { outcomes, finals, findLosses }
   const stale = judgedReads.filter(isStaleForClient);
   const { lostLines, ...losses } =
     findLosses === undefined
-      ? findCheckedLosses(subject, findingOf(lostWrites), outcomes)
-      : countShownLosses(shown);
+      ? countLossesByChecker(subject, findingOf(lostWrites), outcomes)
+      : countLossesInFinalReads(lost);
   const anomalies = {
     staleReads: countAnomalies(staleness, 'stale'),
     readsBackwards: countAnomalies(monotonicReads, 'backwards'),
@@ -111,8 +111,9 @@ export function findAnomalies(history: History, { outcomes, finals, findLosses }
     staleMs: quantilesOf(stale.flatMap(({ ms }) => ms ?? [])),
     visibleMs: quantilesOf(visibilityTimes(subject, isTimeUp) ?? []),
     visibleAt: readVisibility(history.happened ?? []),
-    readsWithSiblings: figureOf(staleness, 'readsWithSiblings'),
-    siblingsMax: figureOf(staleness, 'siblingsMax'),
+    // The keys that get siblings are those whose freshness is not judged.
+    readsWithSiblings: lost === undefined ? figureOf(staleness, 'readsWithSiblings') : null,
+    siblingsMax: lost === undefined ? figureOf(staleness, 'siblingsMax') : null,
   };
   return {
     anomalies,

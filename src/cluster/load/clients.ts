@@ -119,7 +119,7 @@ export async function runClients(
 
     await options.afterClients?.(load);
     const sessions = costsOf(Array.from(actors.values(), ({ counts }) => counts));
-    return { sessions, startMs, tookMs, later, notBegun: pace.notBegun() + skipped };
+    return { sessions, startMs, tookMs, later, notBegun: isOpenLoop ? skipped : pace.notBegun() };
   } finally {
     for (const actor of actors.values()) actor.close();
   }

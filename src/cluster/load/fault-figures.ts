@@ -5,7 +5,7 @@
 import { isFaultStart, type ClusterEvent } from '../../model/event.ts';
 import { endsProcess } from '../../model/node-states.ts';
 import type { Operation } from '../../verify/history/operation.ts';
-import type { LoadPlan } from '../control/load-plan.ts';
+import { regionOfClient, type LoadPlan } from '../control/load-plan.ts';
 import { compareGaps, measureWriteGap, type WriteGap } from './write-gap.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import type { Recorded } from './report.ts';
@@ -24,7 +24,7 @@ export interface FaultFigures {
 }
 
 /** All times are on the clock of the load's history. */
-export interface LoadCourse {
+export interface LoadOutcome {
   readonly plan: LoadPlan;
   readonly recorded: readonly Recorded[];
   /** The lines of the acknowledged writes that are known to be lost. */
@@ -34,7 +34,7 @@ export interface LoadCourse {
   readonly startMs: number;
 }
 
-export function measureFaults({ plan, recorded, lostLines, events, startMs }: LoadCourse): FaultFigures {
+export function measureFaults({ plan, recorded, lostLines, events, startMs }: LoadOutcome): FaultFigures {
   // The clients end with the last operation that they begin. The wait for its timeout is no downtime.
   const endMs = recorded.reduce((latest, { operation }) => Math.max(latest, operation.startMs!), startMs);
   const writes = recorded.filter(({ isRead }) => !isRead);
@@ -48,17 +48,21 @@ export function measureFaults({ plan, recorded, lostLines, events, startMs }: Lo
 
   const { regions = [] } = plan;
   const downtime = measure(writes);
-  const findGroup = ({ client }: Recorded): number => client % regions.length;
-  const gaps = regions.map((_, group) => measure(writes.filter((write) => findGroup(write) === group)));
-  const byRegion = gaps.flatMap((gap, group) => (gap === null ? [] : [{ ...gap, region: regions[group]! }]));
+  const gaps = new Map<string | null, WriteGap | null>(
+    regions.map((region) => [
+      region,
+      measure(writes.filter(({ client }) => regionOfClient(plan, client) === region)),
+    ]),
+  );
+  const byRegion = [...gaps].flatMap(([region, gap]) => (gap === null ? [] : [{ ...gap, region: region! }]));
 
   const failedOutside = writes.filter((write) => {
     const { outcome, startMs: beganMs } = write.operation;
-    const { fromMs = 0, ms = 0 } = (regions.length === 0 ? downtime : gaps[findGroup(write)]) ?? {};
+    const { fromMs = 0, ms = 0 } = gaps.get(regionOfClient(plan, write.client)) ?? downtime ?? {};
     return outcome !== 'ok' && (beganMs! < fromMs || beganMs! > fromMs + ms + 1);
   });
 
-  const healthy = listHealthy(recorded, events.find(disturbs)?.tMs ?? Infinity);
+  const healthy = listHealthy(recorded, events.find(isFault)?.tMs ?? Infinity);
   const summarize = (ofReads: boolean): Quantiles & { readonly count: number } => {
     const latencies = healthy.filter(({ isRead }) => isRead === ofReads).map(({ tookMs }) => tookMs);
     return { ...quantilesOf(latencies), count: latencies.length };
@@ -73,7 +77,7 @@ export function measureFaults({ plan, recorded, lostLines, events, startMs }: Lo
   };
 }
 
-function disturbs(event: ClusterEvent): boolean {
+function isFault(event: ClusterEvent): boolean {
   return isFaultStart(event) || endsProcess(event) || event.name === 'paused' || event.name === 'promote';
 }
 

@@ -27,7 +27,7 @@ export interface Finals {
   readonly operations: readonly Operation[];
   /** The contents of all nodes' logs after the final reads. */
   readonly logs: readonly LogRecord[];
-  /** No node that was left out can have a write which these reads lack. */
+  /** The reads cover all writes that survive. */
   readonly isComplete: boolean;
   /** Whether all nodes had the same data; null if that is not known. With `--heal`, before any repair that was not asked for. */
   readonly converged: boolean | null;
@@ -67,12 +67,12 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
   const isHealed = heal === true && !options.interrupted.aborted;
   if (isHealed) await healAll(cluster).catch(catchUnread);
   let isRepaired = repair === true && (await repairAll());
-  const staysApart = isHealed && !(await awaitConvergence(cluster, settleMs, mustEnd));
+  const didNotConverge = isHealed && !(await awaitConvergence(cluster, settleMs, mustEnd));
   // Which of their values survive shows only once the replicas have been compared.
-  if (staysApart && !isRepaired) isRepaired = await repairAll();
+  if (didNotConverge && !isRepaired) isRepaired = await repairAll();
 
   // The mode may choose which nodes to read, and how. If an interruption has cut the wait short, none is read.
-  const endMs = performance.now() + (staysApart ? lastWaitMs : settleMs);
+  const endMs = performance.now() + (didNotConverge ? lastWaitMs : settleMs);
   const planReads = (snapshot: Snapshot): FinalPlan => {
     if (!areSettled(snapshot) && mustEnd() && performance.now() < endMs)
       return { readings: [], doubt: 'the load was interrupted before all nodes had caught up' };
@@ -82,7 +82,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     );
   };
   const settled = await settle(cluster, endMs, mustEnd);
-  const { nodes, operations, doubt, isWhole } = await recordFinalReads(
+  const { nodes, operations, doubt, didAllNodesAnswer } = await recordFinalReads(
     options,
     planReads(settled),
     async () => planReads(await settle(cluster, endMs, mustEnd)).readings,
@@ -97,9 +97,11 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     operations,
     logs,
     isRepaired,
-    isComplete: operations.length > 0 && (cluster.kind.rules.hasCommonLog || isWhole),
+    isComplete: operations.length > 0 && (cluster.kind.rules.hasCommonLog || didAllNodesAnswer),
     converged:
-      staysApart && !mustEnd() ? false : judgeConvergence(operations, nodes.length === settled.nodes.length),
+      didNotConverge && !mustEnd()
+        ? false
+        : judgeConvergence(operations, nodes.length === settled.nodes.length),
     doubt: doubt ?? (knowsNothing ? explainNoneRead(settled) : null),
   };
 }
@@ -159,7 +161,7 @@ async function recordFinalReads(
   { prefix, workload, history, generator, process }: FinalsOptions,
   { readings, doubt }: FinalPlan,
   planAgain: () => Promise<FinalPlan['readings']>,
-): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'> & { readonly isWhole: boolean }> {
+): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'> & { readonly didAllNodesAnswer: boolean }> {
   const keys = generator.keys();
   const nodes = readings.flatMap((reading) => reading.nodes);
   const begunByNode = nodes.map((node, index) =>
@@ -190,7 +192,7 @@ async function recordFinalReads(
   return {
     nodes: readNodes,
     operations,
-    isWhole: pages?.every((page) => page !== null) === true,
+    didAllNodesAnswer: pages?.every((page) => page !== null) === true,
     doubt: pages === null ? 'late writes still changed the data, so no value is final' : doubt,
   };
 }

@@ -25,13 +25,13 @@ export async function awaitConvergence(
   mustEnd: () => boolean,
 ): Promise<boolean> {
   const arrivedMs = performance.now() + inFlightMs + longestRoundTripMs(cluster.spec.regions);
-  const isHopeless = (snapshot: Snapshot): boolean =>
+  const needsManualRepair = (snapshot: Snapshot): boolean =>
     performance.now() > arrivedMs &&
     snapshot.options['anti-entropy'] === 'off' &&
     snapshot.nodes.every(({ role }) => role !== null) &&
     cluster.kind.rules.needsRepair?.(snapshot) === true;
   const findMissing = (snapshot: Snapshot): string | null =>
-    isConverged(snapshot) || isHopeless(snapshot) || mustEnd() ? null : 'the nodes differ';
+    isConverged(snapshot) || needsManualRepair(snapshot) || mustEnd() ? null : 'the nodes differ';
   return isConverged((await waitFor(cluster.freshSnapshot, findMissing, withinMs)).snapshot);
 }
 

@@ -7,6 +7,8 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { shardOf } from '../../replication/shard.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
+import type { ClientTarget } from '../client/cluster-view.ts';
+import { within } from '../os/poll.ts';
 
 export interface LiveCluster {
   /** Returns the shared snapshot. Where several nodes take writes, each client prefers another, so the load reaches them all. */
@@ -37,6 +39,7 @@ export async function openLiveCluster(
     : cluster.request('events', { after: latest.events, follow: true }, { signal, onItem() {} });
   const onEnd = (): void => gone.abort();
   watching.then(onEnd, onEnd);
+  const kind = withSharedSearch(cluster.kind);
   const readRoles = Object.keys(cluster.kind.descriptor.readRoles ?? {});
   return {
     connectionOf(client) {
@@ -47,7 +50,7 @@ export async function openLiveCluster(
         original = latest;
         return Promise.resolve(reordered);
       };
-      return { ...cluster, recentSnapshot: snapshot, freshSnapshot: snapshot };
+      return { ...cluster, kind, recentSnapshot: snapshot, freshSnapshot: snapshot };
     },
     roleOf(node, key) {
       const roles = latest.health.shards[shardOf(key, cluster.spec.shards)]?.roles ?? {};
@@ -56,6 +59,25 @@ export async function openLiveCluster(
     gone: gone.signal,
     close: () => aborter.abort(),
   };
+}
+
+/**
+ * A search for the leader connects to every node. During a failover all clients search again and again, and hundreds of logins
+ * per second would delay the promotion of a database server. So the clients in one place share the search that is under way.
+ */
+function withSharedSearch(kind: ClusterConnection['kind']): ClusterConnection['kind'] {
+  const { leader } = kind.rules;
+  if (leader === null) return kind;
+
+  const underWay = new Map<string, Promise<ClientTarget | null>>();
+  const find: typeof leader.find = (cluster, search) => {
+    const key = `${search.shard} ${search.endpoint}`;
+    const found = underWay.getOrInsertComputed(key, () =>
+      leader.find(cluster, search).finally(() => underWay.delete(key)),
+    );
+    return within(found, Math.max(0, search.withinMs));
+  };
+  return { ...kind, rules: { ...kind.rules, leader: { ...leader, find } } };
 }
 
 /** The snapshot with the nodes, and the writers of each shard, in another order for each client. */

@@ -30,7 +30,7 @@ export interface Losses extends LossCounts {
 }
 
 /** For a workload that finds its losses in the final reads. Undefined: those reads are not complete. */
-export function countShownLosses(lost: LostOperations | undefined): Losses {
+export function countLossesInFinalReads(lost: LostOperations | undefined): Losses {
   return {
     lostWrites: lost?.writes.length ?? null,
     undecidedWrites: null,
@@ -41,7 +41,7 @@ export function countShownLosses(lost: LostOperations | undefined): Losses {
 }
 
 /** `finding`: that of the claim `lost-writes`; null if the workload does not have it. */
-export function findCheckedLosses(
+export function countLossesByChecker(
   subject: Subject,
   finding: Finding | null,
   outcomes: WriteOutcomes | undefined,

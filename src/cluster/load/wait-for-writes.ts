@@ -8,7 +8,7 @@
 import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { LoadPlan } from '../control/load-plan.ts';
+import { regionOfClient, type LoadPlan } from '../control/load-plan.ts';
 import { readFileEnd, readFilePart } from '../os/file-part.ts';
 import { pollUntil } from '../os/poll.ts';
 import { openRecordingClock } from '../client/recording-clock.ts';
@@ -85,29 +85,29 @@ export async function waitForWrites(
  */
 export function followWrites(
   path: string,
-  { regions, clients, asPrefix }: Pick<LoadPlan, 'regions' | 'clients' | 'asPrefix'>,
+  { regions, asPrefix }: Pick<LoadPlan, 'regions' | 'asPrefix'>,
   sinceMs: number,
 ): () => readonly (string | null)[] {
-  const waiting = new Set<string | null>(regions?.slice(0, clients) ?? [null]);
+  const waiting = new Set<string | null>(regions ?? [null]);
   /** The processes whose newest operation is a write that counts. */
   const writers = new Set<number>();
-  let place: { readonly beganMs: number; offset: number } | null = null;
+  let cursor: { readonly beganMs: number; offset: number } | null = null;
 
   return () => {
-    place ??= openHistory(path);
-    if (place === null) return [...waiting];
+    cursor ??= openHistory(path);
+    if (cursor === null) return [...waiting];
 
-    const { bytes } = readFileEnd(path, place.offset, Infinity);
+    const { bytes } = readFileEnd(path, cursor.offset, Infinity);
     const end = bytes.lastIndexOf('\n') + 1;
-    place.offset += end;
+    cursor.offset += end;
     for (const text of bytes.toString('utf8', 0, end).split('\n').slice(0, -1)) {
       const { type, process, session = String(process), f, time } = JSON.parse(text) as HistoryLine;
       if (type === 'invoke') {
         // The load buffers its lines, so a new line can be older than the wait.
-        if (f !== 'read' && place.beganMs + time / 1e6 >= sinceMs) writers.add(process);
+        if (f !== 'read' && cursor.beganMs + time / 1e6 >= sinceMs) writers.add(process);
       } else if (writers.delete(process) && type === 'ok') {
         const client = Number(session.slice(asPrefix.length)) - 1;
-        waiting.delete(regions?.[client % regions.length] ?? null);
+        waiting.delete(regionOfClient({ regions, region: null }, client));
       }
     }
     return [...waiting];

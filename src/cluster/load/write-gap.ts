@@ -16,8 +16,10 @@ export interface WriteGap {
   readonly recovered: boolean;
 }
 
-/** After a last gap of this length, writes have not recovered, even if an earlier gap was longer. */
-const openGapMs = 1000;
+/** Writes have not recovered if so many of the last ones in a row did not survive. Fewer can be chance, as on a lossy link. */
+const minFailures = 3;
+/** Their gap must also be the longest, or have at least this length. */
+const openGapMs = 500;
 
 /**
  * `writes`: those that the clients began between `startMs` and `endMs`. The time before the first acknowledgement, and that after
@@ -41,9 +43,11 @@ export function measureWriteGap(
   }
 
   const lastMs = Math.round(times.at(-1)!);
-  const lastGapMs = survives(last) ? 0 : Math.round(endMs) - lastMs;
-  if (lastGapMs > Math.min(longest.ms, openGapMs)) return { ms: lastGapMs, fromMs: lastMs, recovered: false };
-  return times.length < 2 ? null : { ...longest, recovered: true };
+  const lastGap = { ms: survives(last) ? 0 : Math.round(endMs) - lastMs, fromMs: lastMs };
+  const failuresAtEnd = inOrder.length - 1 - inOrder.findLastIndex(survives);
+  const isOpen = failuresAtEnd >= minFailures && lastGap.ms > Math.min(longest.ms, openGapMs);
+  if (isOpen || acknowledgedMs.length === 0) return { ...lastGap, recovered: false };
+  return times.length < 2 ? null : { ...(lastGap.ms > longest.ms ? lastGap : longest), recovered: true };
 }
 
 /** Sorts the worst gap first: one that has not ended, and then the longest. */

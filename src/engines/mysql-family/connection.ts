@@ -127,6 +127,7 @@ export class MysqlConnection {
     const answers: MysqlAnswer[] = [];
     let rows: unknown[][] = [];
     const take = (row: unknown): void => {
+      // mysql2 begins a result for a statement without rows too, so its summary replaces that empty result.
       if (Array.isArray(row)) rows.push(row);
       else answers[answers.length - 1] = toSummary(row as ResultSetHeader);
     };

@@ -174,8 +174,10 @@ async function write(
   // After a failed write, nobody awaits this reply.
   waiting.catch(() => {});
   const replies = await writing;
-  // A master runs WAIT even after an error. That must delay neither the refusal nor the next operation.
-  const isReplica = replies[2]!.kind !== 'error' && !isRedisMaster(parseRedisInfo(replies[2]!));
+  const [, , infoAfter] = replies;
+  // A master runs WAIT even after an error. That must delay neither the refusal nor the next operation, so that one
+  // pays for a new connection.
+  const isReplica = infoAfter!.kind !== 'error' && !isRedisMaster(parseRedisInfo(infoAfter!));
   if (!isReplica && replies.slice(1).some(({ kind }) => kind === 'error')) connection.close();
   const written = judgeWrite(op, replies);
   if (written.type !== 'ok') return written;

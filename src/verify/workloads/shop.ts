@@ -13,7 +13,7 @@ import { formatValue, valuesIn, type Value } from '../history/value.ts';
 import type { Generator, LostOperations, Planned, Workload, WorkloadSetup } from './workload.ts';
 
 /** The newest order alone would always be stale in a distant region. */
-const recentOrders = 30;
+export const recentOrders = 30;
 /** One of so many reads is that of an edit. */
 const readsPerEdit = 4;
 /** A cart with this many items is not edited again, so values stay small. */

@@ -34,6 +34,12 @@ test.for([
     `+${'?'.repeat(20)}+${'?'.repeat(11)}`,
     { ms: 1090, recovered: false },
   ],
+  [
+    'all nodes die after a longer outage',
+    `+${'?'.repeat(20)}+${'?'.repeat(7)}`,
+    { ms: 690, recovered: false },
+  ],
+  ['one last write that fails is no outage', '++++??', { ms: 190, recovered: true }],
   ['one write has no gap', '+', null],
 ] as const)('downtime: %s', ([, course, downtime]) => {
   expect(measure(course).downtime).toEqual(downtime && { ...downtime, fromMs: expect.any(Number) });

@@ -5,7 +5,7 @@ import { enterTempDir } from '../../support/until.ts';
 
 const path = 'l1.ndjson';
 const header = '{"beganMs":1000}\n';
-const plan = { clients: 4, asPrefix: 'c' };
+const plan = { asPrefix: 'c' };
 
 function line(type: string, client: number, atMs: number, f = 'write'): string {
   return `${JSON.stringify({ type, process: client, session: `c${client + 1}`, f, time: atMs * 1e6 })}\n`;
@@ -32,9 +32,4 @@ test('a write counts even if its lines are there at the first look', () => {
   enterTempDir();
   appendFileSync(path, header + line('invoke', 0, 101) + line('ok', 0, 102));
   expect(followWrites(path, plan, 1100)()).toEqual([]);
-});
-
-test('a region without a client is not awaited', () => {
-  enterTempDir();
-  expect(followWrites(path, { ...plan, clients: 1, regions: ['eu', 'us'] }, 0)()).toEqual(['eu']);
 });

@@ -12,7 +12,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { regionNames } from '../../../model/regions.ts';
-import { maxNodes } from '../../../model/spec.ts';
+import { maxNodes, type ClusterSpec } from '../../../model/spec.ts';
 import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
@@ -80,7 +80,7 @@ export const loadOptions = {
   for: lasting('how long the load runs; 5s if --ops is not given'),
   ops: integer('N', 'number of operations', 1, loadLimits.operations),
   'max-history': maxHistory,
-  keys: integerOr('number of keys in use at the same time', 1, 100_000, 10),
+  keys: integerOr('number of keys in use at the same time; `shop` always uses new ones', 1, 100_000, 10),
   reads: share('percentage of reads, such as 50%; the default depends on the workload'),
   read: withCompletion(
     completesRead,
@@ -145,7 +145,7 @@ export function planOf(workload: string, options: LoadOptions, seed: number, end
   };
 }
 
-function isOpenLoop(workload: string): boolean {
+export function isOpenLoop(workload: string): boolean {
   return workloadNames.some((name) => name === workload && workloads[name].isOpenLoop);
 }
 
@@ -184,13 +184,22 @@ export async function planFor(
   const isSpread = workload === 'set' && keyRulesOf(cluster).replicas < cluster.spec.nodes.length;
   if (workload === 'set') refuseScans(asked, cluster, isSpread);
   const usualReads = isSpread ? 0 : (messages ?? workloads[workload as WorkloadName]).reads;
-  const regions = isOpenLoop(workload) && region === null ? regionNames(cluster.spec.regions) : [];
-  if (asked.clients < regions.length)
+  const regions = listClientRegions(asked, cluster.spec);
+  return { ...asked, read, reads: asked.reads ?? usualReads, ...(regions.length > 0 && { regions }) };
+}
+
+/** The regions over which the clients are spread; none if all are in one place. Throws if there are too few clients. */
+export function listClientRegions(
+  { workload, region, clients }: AskedLoad,
+  spec: ClusterSpec,
+): readonly string[] {
+  const regions = isOpenLoop(workload) && region === null ? regionNames(spec.regions) : [];
+  if (clients < regions.length)
     throw usageError(
       'load',
       `The workload ${workload} needs a client in each of the ${regions.length} regions. Raise --clients, or name one --region.`,
     );
-  return { ...asked, read, reads: asked.reads ?? usualReads, ...(regions.length > 0 && { regions }) };
+  return regions;
 }
 
 /** The workload `set` reads with a scan, which one node answers from its own copy of one shard. */

@@ -7,6 +7,7 @@ import type { LoadPlan } from '../../../cluster/control/load-plan.ts';
 import type { WriteGap } from '../../../cluster/load/write-gap.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import type { Style } from '../../../lib/style.ts';
+import { isOpenLoop } from './load-options.ts';
 import { listVisibility } from './visibility-text.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { advise, type Advice } from '../../../lib/advice.ts';
@@ -76,8 +77,9 @@ export function afterLoad(
   return mayHaveLost && losses !== null ? [check, losses.list(cluster)] : [check];
 }
 
-function describeClients({ clients, regions }: LoadPlan): string {
-  return regions === undefined ? count(clients, 'client') : `clients in ${joinWithAnd(regions)}`;
+function describeClients({ workload, clients, regions, ratePerS }: LoadPlan): string {
+  if (regions !== undefined) return `clients in ${joinWithAnd(regions)}`;
+  return isOpenLoop(workload) && ratePerS !== null ? 'clients as needed' : count(clients, 'client');
 }
 
 function describeWriteGap({ downtime, regionDowntime }: LoadReport, style: Style): readonly string[] {

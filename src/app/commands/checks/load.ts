@@ -59,7 +59,8 @@ export const loadCommand = defineCommand({
   waitMs(input) {
     if (!isRun(input) || input.options.background) return 0;
     const plan = planIn(input, 0);
-    return longestMs(plan) + plan.withinMs + plan.settleMs;
+    // With `--heal`, the waits for convergence, for a repair and for the final reads can each take that long.
+    return longestMs(plan) + plan.withinMs + plan.settleMs * (plan.heal ? 3 : 1);
   },
   unwindMs: 10_000,
   async run(context, input) {

@@ -1,4 +1,5 @@
-export const badWritesLimit = '`wait writes` takes at most one limit, a duration such as 500ms or 12s.';
+export const badWritesLimit =
+  '`wait writes` takes at most one limit, a duration with its unit, such as 500ms or 12s.';
 
 const optionWithValue = /^(?:-c|--(?:cluster|timeout|seed|save|shard|after))$/;
 

@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand } from '../../cli/command.ts';
 import { files, wordFrom } from '../../cli/completes.ts';
@@ -12,8 +13,8 @@ import {
   withCompletion,
   withDefault,
 } from '../../cli/params.ts';
-import { ownLabs } from '../../commands/shared/lab-names.ts';
-import { parseFixed, parseVaried, settingCompletion } from '../compare/settings.ts';
+import { isScriptName, ownLabs } from '../../commands/shared/lab-names.ts';
+import { misplacedSettings, parseFixed, parseVaried, settingCompletion } from '../compare/settings.ts';
 
 /** The scripts in labs/stories/. */
 const stories = {
@@ -37,7 +38,12 @@ export const compareCommand = defineCommand({
   ],
   args: {
     story: withCompletion(
-      wordFrom(() => Object.entries(stories).map(([word, means]) => ({ word, means }))),
+      wordFrom(() => [
+        ...Object.entries(stories).map(([word, means]) => ({ word, means })),
+        ...readdirSync('.')
+          .filter(isScriptName)
+          .map((word) => ({ word, means: 'a script' })),
+      ]),
       withDefault(
         optional('STORY', `${Object.keys(stories).join(', ')}, or a script; the default is crash`),
         'crash',
@@ -65,6 +71,7 @@ export const compareCommand = defineCommand({
     markdown: flag('print the table as Markdown'),
     report: repeated(withCompletion(files, text('FILE', 'also write a plot: FILE.html or FILE.svg'))),
   },
+  refusedOptions: misplacedSettings,
   examples: [
     { run: 'replab compare --vary sync=0,1 --repeat 1', does: 'what a synchronous follower saves and costs' },
     { run: 'replab compare pause --vary election-timeout=1s,5s --repeat 1', does: 'find needless failovers' },

@@ -19,11 +19,11 @@ const confirmMs = 1200;
 
 /** The `wait writes LIMIT` after which no line changes the cluster. The length of an earlier one is part of the downtime. */
 export function findLastWait(commands: readonly CommandLine[]): CommandLine | null {
-  const last = commands.findLast(({ words }) => !['sleep', 'load', 'down'].includes(words[0]!));
+  const last = commands.findLast(({ words }) => !['sleep', 'load', 'expect', 'down'].includes(words[0]!));
   return last !== undefined && findWritesLimit(last.words) !== null ? last : null;
 }
 
-/** Calls `onBlocked` if the cluster of a run stays in that state, until `signal` aborts. */
+/** Calls `onBlocked` if the cluster of a run stays blocked for `confirmMs`, until `signal` aborts. */
 export async function watchForBlock(
   { cluster: name, root }: RunDir,
   signal: AbortSignal,

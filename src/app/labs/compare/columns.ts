@@ -3,6 +3,7 @@
  * same about every run is folded into a sentence, such as "No run had stale reads".
  */
 import { count } from '../../../lib/text.ts';
+import { recentOrders } from '../../../verify/workloads/shop.ts';
 import { measureSpread, type FigureName, type RunFigures } from './figures.ts';
 import type { Row } from './run-stories.ts';
 import type { SheetCell, SheetColumn } from './sheet.ts';
@@ -18,11 +19,13 @@ interface Column {
 interface Unit {
   readonly suffix: string;
   format(this: void, value: number): string;
+  /** A smaller range is noise, and is not shown. */
+  readonly minRange?: number;
 }
 
-const pieces: Unit = { suffix: '', format: String };
+const unitless: Unit = { suffix: '', format: String };
 const seconds: Unit = { suffix: ' s', format: (ms) => (ms === Infinity ? 'never' : (ms / 1000).toFixed(1)) };
-const milliseconds: Unit = { suffix: ' ms', format: (ms) => ms.toFixed(ms < 9.95 ? 1 : 0) };
+const milliseconds: Unit = { suffix: ' ms', format: (ms) => ms.toFixed(ms < 9.95 ? 1 : 0), minRange: 3 };
 /** One stale read in a thousand is not rounded to 0. */
 const percent: Unit = { suffix: ' %', format: (share) => (share > 0 && share < 1 ? '<1' : share.toFixed(0)) };
 
@@ -36,13 +39,13 @@ const columns: readonly Column[] = [
   defineFigure(
     'lostWrites',
     'lost writes',
-    pieces,
-    'acknowledged writes that no node has after healing (RPO)',
+    unitless,
+    'acknowledged writes that are gone after healing (RPO)',
   ),
   defineFigure(
     'lostEdits',
     'lost edits',
-    pieces,
+    unitless,
     'acknowledged edits of a cart (read, add an item, write) whose item is gone, by a conflict, a stale read or a failover',
     (runs) => (runs.every(({ lostEdits }) => lostEdits === 0) ? 'No run lost an edit.' : null),
   ),
@@ -63,19 +66,19 @@ const columns: readonly Column[] = [
   defineFigure(
     'failedWrites',
     'failed writes',
-    pieces,
+    unitless,
     'writes that were refused or timed out; shown because some failed outside the downtime',
     (runs) => (runs.every(({ failedOutsideGap }) => failedOutsideGap <= inFlightWrites) ? '' : null),
   ),
   defineFigure(
     'failedReads',
     'failed reads',
-    pieces,
+    unitless,
     'reads that were refused or timed out; shown because reads failed more often than writes',
     (runs) => (runs.some(failsMoreReads) ? null : ''),
   ),
-  defineFigure('failovers', 'failovers', pieces, 'how often another node became the leader', (runs) => {
-    const failovers = runs[0]!.failovers!;
+  defineFigure('failovers', 'failovers', unitless, 'how often another node became the leader', (runs) => {
+    const failovers = runs[0]?.failovers ?? 0;
     if (runs.some((run) => run.failovers !== failovers)) return null;
     return failovers === 0 ? 'No run had a failover.' : `Each run had ${count(failovers, 'failover')}.`;
   }),
@@ -83,7 +86,7 @@ const columns: readonly Column[] = [
     'staleReadsPercent',
     'stale reads',
     percent,
-    'reads that missed their key, which is one of the last 30 acknowledged writes',
+    `reads that missed their key, which is one of the last ${recentOrders} acknowledged writes`,
     (runs) => (runs.every(({ staleReadsPercent }) => staleReadsPercent === 0) ? 'No read was stale.' : null),
   ),
   defineFigure(
@@ -113,7 +116,7 @@ const columns: readonly Column[] = [
 function defineFigure(
   name: FigureName,
   title: string,
-  { suffix, format }: Unit,
+  { suffix, format, minRange = 0 }: Unit,
   meaning: string,
   fold: Column['fold'] = () => null,
 ): Column {
@@ -123,7 +126,7 @@ function defineFigure(
 
     const [min, max] = [format(spread.min), format(spread.max)];
     const median = spread.median === Infinity ? 'never recovered' : `${format(spread.median)}${suffix}`;
-    const range = min === max ? '' : ` (${min}–${max})`;
+    const range = min === max || spread.max - spread.min < minRange ? '' : ` (${min}–${max})`;
     const unknown = runs.filter((run) => run[name] === null).length;
     return { text: `${median}${range}${describeUnknown(unknown)}`, spread };
   };
@@ -137,8 +140,9 @@ function failsMoreReads({
   failedWrites,
   acknowledgedWrites,
 }: RunFigures): boolean {
-  const ofReads = failedReads! / (failedReads! + answeredReads);
-  const ofWrites = failedWrites! / (failedWrites! + acknowledgedWrites);
+  if (failedReads === null || failedWrites === null) return false;
+  const ofReads = failedReads / (failedReads + answeredReads);
+  const ofWrites = failedWrites / (failedWrites + acknowledgedWrites);
   return ofReads > ofWrites + 0.1;
 }
 
@@ -155,7 +159,7 @@ export function describeColumns(rows: readonly Row[]): {
   const shown: SheetColumn[] = [];
   const folded: string[] = [];
   for (const column of columns) {
-    const sentence = allRuns.length === 0 ? null : column.fold(allRuns);
+    const sentence = column.fold(allRuns);
     const cells = rows.map((row) => (row.runs.length > 0 ? column.describe(row.runs) : describeEmpty(row)));
     if (sentence === null) shown.push({ title: column.title, meaning: column.meaning, cells });
     else if (sentence !== '') folded.push(sentence);

@@ -11,6 +11,7 @@ import { removeAbandonedRuns } from '../../../cluster/state/lab-dirs.ts';
 import { checkOutput, writeOutput } from '../../../cluster/user-files/replace.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { formatDuration } from '../../../lib/duration.ts';
+import { fold, textWidth } from '../../../lib/fold.ts';
 import { plain } from '../../../lib/style.ts';
 import { explainInvalidLine } from '../../cli/check-line.ts';
 import { forCleanup, type Context, type DocumentResult } from '../../cli/command.ts';
@@ -22,7 +23,7 @@ import { planRows } from './plan.ts';
 import { countRunsLeft, runStories, type Row } from './run-stories.ts';
 import { checkNames, type Settings, type Varied } from './settings.ts';
 import type { Sheet } from './sheet.ts';
-import { openStory } from './story.ts';
+import { listCommonSettings, openStory } from './story.ts';
 
 export interface CompareAsked {
   /** The path of the story. */
@@ -52,7 +53,7 @@ export async function runCompare(context: Context, asked: CompareAsked): Promise
   const written = isEmpty ? [] : await writeReports(forCleanup(context), asked.report, sheet);
   const verdicts = comparison.rows.flatMap(({ failures }) => failures.map(({ verdict }) => verdict));
   // CSV has no place for the notes.
-  const notes = [...(asked.csv ? sheet.notes.slice(1).map(escapeControls) : []), ...written];
+  const notes = [...(asked.csv ? sheet.notes.map(escapeControls) : []), ...written];
   return {
     kind: 'document',
     json: createDocument(comparison),
@@ -87,7 +88,8 @@ async function prepare(context: Context, asked: CompareAsked): Promise<Compariso
     runs: [],
     failures: [],
   }));
-  return { story, varied: vary.map(({ title }) => title), fixed, repeat, rows, remarks: [] };
+  const common = listCommonSettings(rows.filter(({ misfit }) => misfit === null).map((row) => row.story));
+  return { story, varied: vary.map(({ title }) => title), fixed, common, repeat, rows, remarks: [] };
 }
 
 /** Returns the exit code of the signal that has ended the runs, or null. A second signal interrupts the command as usual. */
@@ -113,8 +115,15 @@ async function runUntilInterrupted(
     const underWay = Math.min(jobs - 1, left) / 2;
     const leftS = Math.ceil((((performance.now() - beganMs) / (done + underWay)) * (left - underWay)) / 1000);
     const estimate = done > 0 && left > 0 ? `, about ${formatDuration(leftS * 1000)} left` : '';
-    const tables = formatTables(describeComparison(comparison), plain, process.stderr.columns || undefined);
-    context.progress(`${done} of ${done + left} runs done${estimate}`, [...tables.split('\n'), '']);
+    const sheet = describeComparison(comparison);
+    const width = process.stderr.columns || undefined;
+    const above = [
+      ...fold(sheet.story, textWidth(width)),
+      '',
+      ...formatTables(sheet, plain, width).split('\n'),
+      '',
+    ];
+    context.progress(`${done} of ${done + left} runs done${estimate}`, above);
   };
 
   try {

@@ -11,10 +11,10 @@ import type { PlannedRow } from './plan.ts';
 const maxJobs = 8;
 /** Above this share of all cores, processes often wait for one. */
 const busyShare = 0.8;
-/** As long as the resolution of a downtime, several times over. */
+/** A shorter stall hardly shows in a downtime. */
 const longStallMs = 500;
 
-/** How many runs can overlap without that. */
+/** How many runs can overlap without competing for the processor. */
 export function chooseJobs(rows: readonly Pick<PlannedRow, 'cores'>[]): number {
   const jobs = Math.floor(availableParallelism() / Math.max(...rows.map(({ cores }) => cores)));
   return Math.min(Math.max(jobs, 1), maxJobs);

@@ -1,8 +1,8 @@
 /** Puts the rows of a comparison into words, and into its JSON document. */
 import { formatDuration } from '../../../lib/duration.ts';
-import { count, formatPairs } from '../../../lib/text.ts';
+import { count } from '../../../lib/text.ts';
 import { describeColumns } from './columns.ts';
-import { figureNames, measureSpread } from './figures.ts';
+import { figureNames, measureWholeSpread } from './figures.ts';
 import type { Row } from './run-stories.ts';
 import type { Settings } from './settings.ts';
 import type { Sheet, SheetColumn } from './sheet.ts';
@@ -13,6 +13,8 @@ export interface Comparison {
   /** The titles of the `--vary` options. */
   readonly varied: readonly string[];
   readonly fixed: Settings;
+  /** The settings that all rows have, also from the story, such as `rate=30/s`. */
+  readonly common: readonly string[];
   readonly repeat: number;
   readonly rows: readonly Row[];
   /** Sentences about all rows. */
@@ -20,7 +22,7 @@ export interface Comparison {
 }
 
 export function describeComparison(comparison: Comparison): Sheet {
-  const { story, varied, fixed, repeat, rows, remarks } = comparison;
+  const { story, varied, common, repeat, rows, remarks } = comparison;
   const { shown, folded } = describeColumns(rows);
   const isPartial = rows.some(({ misfit, runs }) => misfit === null && runs.length < repeat);
   const runCounts: SheetColumn = {
@@ -34,38 +36,43 @@ export function describeComparison(comparison: Comparison): Sheet {
   const method =
     repeat === 1
       ? 'Each row is one run.'
-      : `Each figure is the median of ${count(repeat, 'run')}, with the range if they differ.`;
-  const common = Object.keys(fixed).length === 0 ? '' : ` All rows have \`${formatPairs(fixed)}\`.`;
+      : `Figures are medians of ${count(repeat, 'run')}, with their range.`;
+  const scope = isPartial
+    ? 'Not all runs were measured, and all of this is only about those that were.'
+    : method;
+  const summary = rows.some(({ runs }) => runs.length > 0) ? [[scope, ...folded].join(' ')] : [];
   return {
-    story: `${story.sentence}${common}`,
+    story: common.length === 0 ? story.sentence : `${story.sentence} All rows have ${common.join(' ')}.`,
     varied,
     settings: rows.map(({ choices }) => choices.map(({ text }) => text)),
     columns: isPartial ? [...shown, runCounts] : shown,
-    notes: [[method, ...folded].join(' '), ...describeRows(comparison), ...remarks],
+    notes: [...summary, ...describeRows(comparison), ...remarks],
   };
 }
 
-/** A sentence about several rows stands once, and the sentences about the same rows form one note. */
+/** A sentence about several rows stands once, and the sentences about the same rows form one note. That about all rows is first. */
 function describeRows(comparison: Comparison): readonly string[] {
   const rowsBySentence = new Map<string, Set<Row>>();
   for (const row of comparison.rows)
     for (const sentence of listRemarks(row)) rowsBySentence.getOrInsert(sentence, new Set()).add(row);
 
-  const byLabel = Map.groupBy(rowsBySentence, ([, meant]) => labelRows(comparison, meant));
-  return Array.from(byLabel, ([label, entries]) => label + entries.map(([sentence]) => sentence).join(' '));
+  const byLabel = Map.groupBy(rowsBySentence, ([, affected]) => labelRows(comparison, affected));
+  return [...byLabel]
+    .toSorted(([a], [b]) => Number(a !== '') - Number(b !== ''))
+    .map(([label, entries]) => label + entries.map(([sentence]) => sentence).join(' '));
 }
 
 /** Such as `engine=mysql: `, if that one setting tells these rows from the others. Empty for all rows. */
-function labelRows({ varied, rows }: Comparison, meant: ReadonlySet<Row>): string {
-  if (meant.size === rows.length) return '';
+function labelRows({ varied, rows }: Comparison, affected: ReadonlySet<Row>): string {
+  if (affected.size === rows.length) return '';
 
   const allColumns = [...varied.keys()];
-  const telling = allColumns.find((i) => {
-    const values = new Set(Array.from(meant, ({ choices }) => choices[i]));
-    return rows.every((row) => meant.has(row) === values.has(row.choices[i]));
+  const distinguishing = allColumns.find((i) => {
+    const values = new Set(Array.from(affected, ({ choices }) => choices[i]));
+    return rows.every((row) => affected.has(row) === values.has(row.choices[i]));
   });
-  const named = telling === undefined ? allColumns : [telling];
-  const labels = Array.from(meant, ({ choices }) =>
+  const named = distinguishing === undefined ? allColumns : [distinguishing];
+  const labels = Array.from(affected, ({ choices }) =>
     named.map((i) => `${varied[i]}=${choices[i]!.text}`).join(' '),
   );
   return `${[...new Set(labels)].join(', ')}: `;
@@ -95,7 +102,7 @@ export function createDocument(comparison: Comparison): { readonly schema: 'repl
       settings: row.settings,
       commands: row.story.commands.map(({ text }) => text),
       notApplicable: row.misfit,
-      ...Object.fromEntries(figureNames.map((name) => [name, measureSpread(row.runs, name)])),
+      ...Object.fromEntries(figureNames.map((name) => [name, measureWholeSpread(row.runs, name)])),
       runs: row.runs,
       failures: row.failures,
       notes: [...new Set(listRemarks(row))],

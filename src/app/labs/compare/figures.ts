@@ -1,6 +1,6 @@
 /** The figures of one run, and their median and range over the runs of a row. A figure that is not known is null, never 0. */
 import type { WriteGap } from '../../../cluster/load/write-gap.ts';
-import type { LoadReport } from '../../../cluster/load/report.ts';
+import type { LoadReport, Side } from '../../../cluster/load/report.ts';
 import type { Spread } from './sheet.ts';
 
 export const figureNames = [
@@ -33,6 +33,8 @@ export interface RunFigures extends Readonly<Record<FigureName, number | null>> 
 
 /** With fewer latencies, the 99th percentile is only the maximum. */
 const minForP99 = 100;
+/** The first operations of a load run on cold code. */
+const minForP50 = 10;
 
 export function readFigures(report: LoadReport): RunFigures {
   const { lostWrites, lostEdits, downtime, regionDowntime, failovers, staleReads, looks, converged } = report;
@@ -43,6 +45,10 @@ export function readFigures(report: LoadReport): RunFigures {
     if (gap?.recovered === false) return Infinity;
     return knowsLosses ? (gap?.ms ?? null) : null;
   };
+  const failingForMs = [downtime, regionDowntime].find((gap) => gap?.recovered === false)?.ms ?? null;
+  // In an outage without an end, the number of failures only says when the story ended.
+  const countFailed = ({ refused, unknown }: Side): number | null =>
+    failingForMs === null ? refused + unknown : null;
   const isStalenessKnown = knowsLosses && staleReads !== null && Boolean(looks.stale);
   return {
     acknowledgedWrites: report.writes.ok,
@@ -51,15 +57,15 @@ export function readFigures(report: LoadReport): RunFigures {
     lostEdits,
     downtimeMs: readGap(downtime),
     regionDowntimeMs: readGap(regionDowntime),
-    failingForMs: [downtime, regionDowntime].find((gap) => gap?.recovered === false)?.ms ?? null,
-    failedWrites: report.writes.refused + report.writes.unknown,
-    failedReads: report.reads.refused + report.reads.unknown,
+    failingForMs,
+    failedWrites: countFailed(report.writes),
+    failedReads: countFailed(report.reads),
     failedOutsideGap: report.failedOutsideGap!,
     failovers,
     staleReadsPercent: isStalenessKnown ? (100 * staleReads) / looks.stale! : null,
-    writeP50Ms: writes.p50,
+    writeP50Ms: writes.count < minForP50 ? null : writes.p50,
     writeP99Ms: writes.count < minForP99 ? null : writes.p99,
-    readP50Ms: reads.p50,
+    readP50Ms: reads.count < minForP50 ? null : reads.p50,
     readP99Ms: reads.count < minForP99 ? null : reads.p99,
     converged,
   };
@@ -70,4 +76,9 @@ export function measureSpread(runs: readonly RunFigures[], name: FigureName): Sp
   const sorted = Float64Array.from(runs.flatMap((run) => run[name] ?? [])).toSorted();
   if (sorted.length === 0) return null;
   return { median: sorted[Math.floor(sorted.length / 2)]!, min: sorted[0]!, max: sorted.at(-1)! };
+}
+
+/** For programs, which would take a figure for that of all runs: null if one run does not know it. */
+export function measureWholeSpread(runs: readonly RunFigures[], name: FigureName): Spread | null {
+  return runs.some((run) => run[name] === null) ? null : measureSpread(runs, name);
 }

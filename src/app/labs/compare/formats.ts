@@ -6,7 +6,7 @@ import { fold, textWidth } from '../../../lib/fold.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import { table } from '../../text/table.ts';
 import type { Comparison } from './describe.ts';
-import { figureNames, measureSpread } from './figures.ts';
+import { figureNames, measureWholeSpread } from './figures.ts';
 import type { Sheet, SheetColumn } from './sheet.ts';
 
 /** `width`: that of the terminal, if there is one. */
@@ -67,7 +67,7 @@ export function formatFiguresAsCsv({ varied, rows }: Comparison): string {
   const parts = ['median', 'min', 'max'] as const;
   const figureTitles = figureNames.flatMap((name) => parts.map((part) => `${name}.${part}`));
   const lines = rows.map(({ choices, runs, misfit }) => {
-    const spreads = figureNames.map((name) => measureSpread(runs, name));
+    const spreads = figureNames.map((name) => measureWholeSpread(runs, name));
     return [
       ...choices.map(({ text }) => text),
       String(runs.length),

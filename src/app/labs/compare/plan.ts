@@ -16,6 +16,7 @@ import { findMode } from '../../../replication/modes.ts';
 import { defaultOf } from '../../../replication/options/check-options.ts';
 import type { Context } from '../../cli/command.ts';
 import { parseWords } from '../../cli/parse.ts';
+import { listClientRegions, planOf } from '../../commands/checks/load-options.ts';
 import { loadCommand } from '../../commands/checks/load.ts';
 import { chooseKind, specifyNewCluster } from '../../commands/clusters/start-cluster.ts';
 import type { StartValues } from '../../commands/clusters/up-options.ts';
@@ -39,7 +40,7 @@ export interface PlannedRow {
   readonly cores: number;
 }
 
-/** With three runs of ten seconds each, this many rows take half an hour. */
+/** 200 rows of three runs of ten seconds take 100 minutes with one job. */
 const maxRows = 200;
 
 /** Throws `usage` for an invalid value or if no row can run, and `engine-missing`. */
@@ -80,20 +81,20 @@ export async function planRows(
 
 async function planRow(
   context: Context,
-  written: Story,
+  original: Story,
   settings: Settings,
 ): Promise<Pick<PlannedRow, 'story' | 'misfit' | 'remarks' | 'cores'>> {
-  const whole = applySettings(written, settings);
+  const withAllOptions = applySettings(original, settings);
   try {
     // A story is written for one mode and engine. In another, the options that do not exist there are left out.
-    const kind = chooseKind('', readUpOptions(whole), null);
+    const kind = chooseKind('', readUpOptions(withAllOptions), null);
     const isOtherKind = 'mode' in settings || 'engine' in settings;
-    const dropped = Object.keys(pickModeOptions(readUpOptions(written))).filter(
+    const dropped = Object.keys(pickModeOptions(readUpOptions(original))).filter(
       (name) =>
         isOtherKind && !(name in settings) && !kind.descriptor.options.some((option) => option.name === name),
     );
 
-    const story = applySettings(written, settings, dropped);
+    const story = applySettings(original, settings, dropped);
     const spec = await specifyNewCluster(context, kind, readUpOptions(story));
     checkClients(story, spec);
     const remarks = dropped.map((name) => `There is no \`--${name}\` here, so the story runs without it.`);
@@ -101,17 +102,23 @@ async function planRow(
     return { story, misfit: null, remarks: [...remarks, ...describeOwnDefaults(kind, spec)], cores };
   } catch (error) {
     if (!hasErrorCode(error, 'usage', 'unsupported')) throw error;
-    return { story: whole, misfit: describeError(error).what, remarks: [], cores: 0 };
+    return {
+      story: withAllOptions,
+      misfit: describeError(error).what.replace(/--mode (\S+)\.$/, '`--set mode=$1`.'),
+      remarks: [],
+      cores: 0,
+    };
   }
 }
 
 /** Whether some engine takes these settings in some mode, with the nodes of this story. */
 async function fitsAnyKind(context: Context, story: Story, settings: Settings): Promise<boolean> {
   const otherOptions = [...Object.keys(pickModeOptions(readUpOptions(story))), 'preset'];
-  const bare = applySettings(story, {}, otherOptions);
+  const withoutModeOptions = applySettings(story, {}, otherOptions);
   for (const { name: engine, modes } of engines)
     for (const mode of Object.keys(modes))
-      if ((await planRow(context, bare, { engine, mode, ...settings })).misfit === null) return true;
+      if ((await planRow(context, withoutModeOptions, { engine, mode, ...settings })).misfit === null)
+        return true;
   return false;
 }
 
@@ -119,23 +126,26 @@ function readUpOptions({ up }: Story): StartValues {
   return parseWords(upCommand, up.words.slice(1)).input.options as StartValues;
 }
 
-/** `load` takes any word for a node or a region, and finds only on a running cluster that there is none of this name. */
+/** What `load` checks only on a running cluster, such as the name of a node or a region. */
 function checkClients({ load }: Story, spec: ClusterSpec): void {
-  const { given } = parseWords(loadCommand, load.words.slice(1));
-  const [read, region] = [given['read']?.at(-1), given['region']?.at(-1)];
+  const { options } = parseWords(loadCommand, load.words.slice(1)).input;
+  const asked = planOf('shop', options as Parameters<typeof planOf>[1], 0, true);
+  listClientRegions(asked, spec);
+
+  const { read, region } = asked;
   const regions = regionNames(spec.regions);
   const isNamed = (word: string): boolean =>
     word.startsWith('@') || [...spec.nodes, ...regions].includes(word);
-  if (read !== undefined && parseReadPolicy(read).kind === 'node' && !isNamed(read))
+  if (read !== null && parseReadPolicy(read).kind === 'node' && !isNamed(read))
     throw usageError(
       'compare',
       `--read is ${JSON.stringify(read)}; expected ${policyWords.join(', ')}, or a node.`,
     );
-  if (region !== undefined && !regions.includes(region))
+  if (region !== null && !regions.includes(region))
     throw usageError('compare', `--region is ${JSON.stringify(region)}, and the story has no such region.`);
 }
 
-/** The defaults in which an engine differs from the built-in nodes. Those of its log explain no figure. */
+/** The defaults in which an engine differs from the built-in nodes. Log options are skipped, because they affect no figure. */
 function describeOwnDefaults(
   { engine, descriptor }: ClusterKind,
   { options, nodes }: ClusterSpec,

@@ -6,11 +6,13 @@
  */
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { Context } from '../../cli/command.ts';
 import type { CommandEnding } from '../../cli/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 import { LabRun, type LabStep } from '../run/lab-run.ts';
+import { errorStep } from '../run/other-steps.ts';
 import { isThin } from '../run/step-output.ts';
 import type { LabVerdict } from '../verdict.ts';
 import { blockedForGood, findLastWait, watchForBlock } from './blocked-for-good.ts';
@@ -46,14 +48,16 @@ export async function runStories(context: Context, rows: readonly Row[], schedul
       if (countRunsLeft(row, repeat) === 0) continue;
 
       const seed = (context.rng.seed + nth) % 2 ** 31;
-      recordRun(row, await playStory(context, row.story, { seed, signal, starts }), seed);
+      // An error of one run, such as a full disk, must not cost the figures of the others.
+      const steps = await playStory(context, row.story, { seed, signal, starts }).catch((error: unknown) => [
+        errorStep(error),
+      ]);
+      recordRun(row, steps, seed);
       onRunEnded();
     }
   };
 
-  // A job that throws must not end the command while the others still have clusters.
-  const ended = await Promise.allSettled(Array.from({ length: jobs }, work));
-  for (const job of ended) if (job.status === 'rejected') throw job.reason;
+  await Promise.all(Array.from({ length: jobs }, work));
 }
 
 /** A row that cannot run, or whose story has a mistake, is not tried again. */
@@ -74,24 +78,24 @@ async function playStory(
   { lab, commands }: Story,
   { seed, signal, starts }: Playing,
 ): Promise<readonly LabStep[]> {
-  let ending = signal;
+  let commandSignal = signal;
   const run = new LabRun(lab, {
     root: context.root,
     seed,
     signal,
     again: 'replab compare',
-    invoke: (words, elsewhere) => context.invoke(words, { elsewhere, signal: ending }),
+    invoke: (words, elsewhere) => context.invoke(words, { elsewhere, signal: commandSignal }),
   });
 
   /** A wait that is cut short has the same result as one that reaches its limit. */
   const waitForWrites = async (line: CommandLine): Promise<LabStep> => {
-    const [blocked, ended] = [new AbortController(), new AbortController()];
-    const watching = watchForBlock(run.runDir, ended.signal, () =>
-      blocked.abort(new ReplabError('interrupted')),
+    const [blockDetected, waitEnded] = [new AbortController(), new AbortController()];
+    const watching = watchForBlock(run.runDir, waitEnded.signal, () =>
+      blockDetected.abort(new ReplabError('interrupted')),
     );
-    ending = AbortSignal.any([signal, blocked.signal]);
-    const step = await run.command(line).finally(() => ended.abort(new ReplabError('interrupted')));
-    ending = signal;
+    commandSignal = AbortSignal.any([signal, blockDetected.signal]);
+    const step = await run.command(line).finally(() => waitEnded.abort(new ReplabError('interrupted')));
+    commandSignal = signal;
     await watching;
     const isCutShort = step.verdict === 'interrupted' && !signal.aborted;
     return isCutShort ? { ...step, verdict: 'passed', said: blockedForGood } : step;
@@ -115,36 +119,41 @@ async function playStory(
 }
 
 function recordRun(row: Row, steps: readonly LabStep[], seed: number): void {
-  const failed = steps.find(({ kind, verdict }) => kind === 'command' && verdict !== 'passed');
+  const failed = steps.find(({ kind, verdict }) => kind !== 'fault' && verdict !== 'passed');
   if (failed?.verdict === 'interrupted') return;
-
-  if (failed !== undefined) {
-    const { error } = (failed.document ?? {}) as CommandEnding;
-    const reason =
-      error?.what ??
-      (isThin(failed.document)
-        ? 'Too few operations were acknowledged.'
-        : failed.said.replaceAll(/\s+/g, ' '));
-    if (error?.code === 'unsupported' || error?.code === 'usage') row.misfit = reason;
-    else
-      row.failures.push({
-        verdict: failed.verdict,
-        why: `Line ${failed.line}, \`${failed.text}\`: ${reason}`,
-      });
-    return;
-  }
+  if (failed !== undefined) return recordFailure(row, failed);
 
   const documents = steps.map(({ document }): Partial<LoadDocument> | null => document);
   const report = documents.findLast((document) => document?.schema === 'replab.load/1') as LoadDocument;
-  row.runs.push({ seed, ...readFigures(report) });
+  const figures = readFigures(report);
+  row.runs.push({ seed, ...figures });
 
-  const { lostWrites, lostEdits, doubt, notBegun } = report;
-  if (lostWrites === null || lostEdits === null)
+  const { lostWrites, lostEdits, converged, doubt, notBegun } = report;
+  if (lostWrites === null || lostEdits === null || converged === null)
     row.remarks.push(
-      `Losses are not known: in the end ${doubt ?? 'the nodes had different data, or not all could be read'}.`,
+      `Not all is known: in the end ${doubt ?? 'the nodes had different data, or not all could be read'}.`,
     );
+  const unread = report.nodes.flatMap(({ id }) => (report.finals.includes(id) ? [] : [id]));
+  if (lostWrites !== null && lostWrites > 0 && unread.length > 0)
+    row.remarks.push(`${joinWithAnd(unread)} did not rejoin, and a write that is only there counts as lost.`);
+  if (figures.writeP50Ms === null)
+    row.remarks.push('Too few writes came before the first fault to give a latency. Add a `sleep` there.');
   if (steps.some(({ said }) => said === blockedForGood)) row.remarks.push(blockedForGood);
   if (notBegun > 0) row.remarks.push('Some operations never began, because all clients were busy.');
   for (const { kind, text } of steps)
     if (kind === 'fault') row.remarks.push(`The fault \`${text}\` had no effect.`);
+}
+
+/** Some settings are refused only by a running server, and some lines only in a certain mode. Such a row is `n/a`. */
+function recordFailure(row: Row, { text, line, document, said, verdict }: LabStep): void {
+  const { error } = (document ?? {}) as CommandEnding;
+  const hasSettings = text === row.story.up.text || text === row.story.load.text;
+  const isRefused = error?.code === 'unsupported' || (hasSettings && error?.code === 'usage');
+  const reason = error?.what ?? said.replaceAll(/\s+/g, ' ');
+  const why = isThin(document)
+    ? 'Too few operations were acknowledged. Raise the rate, or sleep longer before the first fault.'
+    : `Line ${line}, \`${text}\`: ${reason}`;
+
+  if (isRefused && row.runs.length === 0) row.misfit = hasSettings ? reason : why;
+  else row.failures.push({ verdict, why });
 }

@@ -4,6 +4,7 @@
  *     nodes=5 mode=leaderless r=1 w=1
  *     nodes=5 mode=leaderless r=1 w=3
  */
+import { policyWords } from '../../../cluster/client/session/read-policy.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { wordFrom, wordsOfPlaceholder, type Completes } from '../../cli/completes.ts';
@@ -28,8 +29,18 @@ export interface Choice {
   readonly settings: Settings;
 }
 
-/** Options that would start a program, or that decide when the story or its clients end. */
-const notSettings = new Set(['program', 'setup', 'foreground', 'port', 'for', 'ops', 'max-history', 'heal']);
+/** Options that would start a program, that decide when the story or its clients end, or that `shop` does not use. */
+const notSettings = new Set([
+  'program',
+  'setup',
+  'foreground',
+  'port',
+  'for',
+  'ops',
+  'max-history',
+  'heal',
+  'keys',
+]);
 
 /** If both commands have an option, such as `r`, it is that of `up`. */
 const settingOptions: ReadonlyMap<string, Option<unknown>> = new Map(
@@ -37,9 +48,28 @@ const settingOptions: ReadonlyMap<string, Option<unknown>> = new Map(
 );
 
 export const settingCompletion: Completes = wordFrom(() =>
-  [...settingOptions].flatMap(([name, { summary, placeholder }]) => [
+  [...settingOptions].flatMap(([name, { summary, placeholder, completes }]) => [
     { word: `${name}=`, means: summary },
-    ...wordsOfPlaceholder(placeholder ?? 'on|off').map((word) => ({ word: `${name}=${word}` })),
+    ...listValues(name, placeholder, completes).map((word) => ({ word: `${name}=${word}` })),
+  ]),
+);
+
+function listValues(
+  name: string,
+  placeholder: string | null,
+  completes: Completes | undefined,
+): readonly string[] {
+  if (name === 'read') return policyWords;
+  return (
+    (completes?.kind === 'words' ? completes.fixed : undefined) ?? wordsOfPlaceholder(placeholder ?? 'on|off')
+  );
+}
+
+/** For `compare --engine postgres`, and the other options that a user knows from `up` and `load`. */
+export const misplacedSettings: ReadonlyMap<string, string> = new Map(
+  Array.from(settingOptions.keys(), (name) => [
+    `--${name}`,
+    `${name} is a setting. Write \`--set ${name}=VALUE\`, or \`--vary ${name}=A,B\`.`,
   ]),
 );
 
@@ -76,7 +106,10 @@ export function checkNames(varied: readonly Varied[], fixed: readonly Settings[]
   for (const [i, name] of names.entries()) {
     if (notSettings.has(name)) throw usageError('compare', `\`compare\` cannot set --${name}.`);
     if (!settingOptions.has(name)) {
-      const guess = didYouMean(closestWord(name, [...settingOptions.keys()]));
+      const known = [...settingOptions.keys()];
+      const meant =
+        known.filter((other) => other.endsWith(`-${name}`)).join(', ') || closestWord(name, known);
+      const guess = didYouMean(meant) || ' `replab help up` and `replab help load` list the options.';
       throw usageError(
         'compare',
         `Neither \`up\` nor \`load\` has the option ${JSON.stringify(name)}.${guess}`,

@@ -1,11 +1,13 @@
 /**
  * A *story* is a script that `compare` plays once for each setting. The setting goes into its `up` or its `load`, and the lines
- * that start and stop the clients are added if the script has none. With `sync=1`:
+ * that start the clients, await their recovery and stop them are added if the script has none. With `sync=1`:
  *
  *     up --sync 0        up --sync 1
  *                        load shop --background --rate 30/s --within 1s --heal
  *     kill n1       →    kill n1
  *     sleep 3s           sleep 3s
+ *                        wait writes 12s
+ *                        sleep 1s
  *                        load stop
  */
 import { existsSync } from 'node:fs';
@@ -36,6 +38,8 @@ export interface Story {
 
 /** The short timeout frees a client that hangs on a dead node. */
 const defaultLoad = 'load shop --background --rate 30/s --within 1s';
+/** Without these lines, the clients could stop before they have met the last fault, or before a slow failover has ended. */
+const awaitRecovery = ['wait writes 12s', 'sleep 1s'];
 /** `load stop` starts the nodes again, and waits for them to converge. */
 const stopLoad = 'load stop --timeout 5m';
 
@@ -46,7 +50,10 @@ export async function openStory(
   lineFault: LineFault,
 ): Promise<Story> {
   if (!existsSync(file)) {
-    const guess = didYouMean(closestWord(file, names));
+    const isOutput = /\.(csv|md)$/i.test(file);
+    const guess = isOutput
+      ? ` To save the table, write \`> ${file}\`.`
+      : didYouMean(closestWord(file, names));
     throw usageError('compare', `There is no file ${file}, and the stories are ${names.join(', ')}.${guess}`);
   }
   const { labs, faulty } = await checkEach(
@@ -57,30 +64,68 @@ export async function openStory(
   if (lab === undefined) throw faulty[0]!.error;
 
   const written = blocksOf(lab).flatMap(({ commands }) => commands);
-  const [up, secondUp] = written.filter(({ words }) => words[0] === 'up');
-  const [ownLoad, secondLoad] = written.filter(
-    (line) => !['stop', 'ls', null].includes(findLoadAction(line)),
-  );
-  if (up === undefined) throw mistake(lab.file, 1, 'A story begins with `up`.');
-  const second = secondUp ?? secondLoad;
-  if (second !== undefined)
-    throw mistake(lab.file, second.line, `A story has only one \`${second.words[0]}\`.`);
-  if (ownLoad !== undefined && findLoadAction(ownLoad) !== 'shop')
-    throw mistake(
-      lab.file,
-      ownLoad.line,
-      'Only the workload `shop` gives all figures. Write `load shop`, or leave this line out.',
-    );
-
+  if (written.length === 0) throw mistake(lab.file, 1, 'A story needs commands. Begin with `up`.');
+  const up = written[0]!;
+  const ownLoad = findOwnLoad(lab, written);
   const load = ownLoad ?? createLine(defaultLoad, up.line);
-  const commands = ownLoad === undefined ? written.toSpliced(1, 0, load) : [...written];
-  if (load.words.includes('--background') && !commands.some((line) => findLoadAction(line) === 'stop')) {
-    const end = commands.at(-1)!.words[0] === 'down' ? commands.length - 1 : commands.length;
-    commands.splice(end, 0, createLine(stopLoad, load.line));
-  }
+  const commands = addEnding(lab, ownLoad === undefined ? written.toSpliced(1, 0, load) : written, load);
 
   const listed = written.map(({ text }) => `\`${text}\``).join('; ');
   return { lab, sentence: up.comment ?? `The story is ${listed}.`, commands, up, load };
+}
+
+/** Throws unless the script has one cluster, and at most one load, which gives all figures. */
+function findOwnLoad({ file }: Lab, written: readonly CommandLine[]): CommandLine | undefined {
+  const [, secondUp] = written.filter(({ words }) => words[0] === 'up');
+  const [load, secondLoad] = written.filter((line) => !['stop', 'ls', null].includes(findLoadAction(line)));
+  const second = secondUp ?? secondLoad;
+  if (second !== undefined) throw mistake(file, second.line, `A story has only one \`${second.words[0]}\`.`);
+  if (load === undefined) return load;
+
+  const advice = 'Write `load shop --background` without --for and --ops, or leave this line out.';
+  if (findLoadAction(load) !== 'shop')
+    throw mistake(file, load.line, `Only the workload \`shop\` gives all figures. ${advice}`);
+  const { given } = parseWords(loadCommand, load.words.slice(1));
+  if (!('background' in given) || 'for' in given || 'ops' in given)
+    throw mistake(file, load.line, `The clients must run during the whole story. ${advice}`);
+  return load;
+}
+
+/** The clients stop at the script's own `load stop` or `down`, or else after its last line. */
+function addEnding(
+  { file }: Lab,
+  commands: readonly CommandLine[],
+  load: CommandLine,
+): readonly CommandLine[] {
+  const endAt = commands.findIndex((line) => findLoadAction(line) === 'stop' || line.words[0] === 'down');
+  const [measured, rest] = endAt < 0 ? [commands, []] : [commands.slice(0, endAt), commands.slice(endAt)];
+  const unmeasured = rest.find(({ words }) => !['load', 'expect', 'down'].includes(words[0]!));
+  if (unmeasured !== undefined)
+    throw mistake(
+      file,
+      unmeasured.line,
+      'The clients have stopped before this line, so nothing would measure it.',
+    );
+
+  const last = measured.findLast(({ words }) => words[0] !== 'sleep' && words[0] !== 'expect')!;
+  const waits = last.words[0] === 'wait' && last.words.includes('writes') ? [] : awaitRecovery;
+  const stops = rest[0]?.words[0] === 'load' ? [] : [stopLoad];
+  return [...measured, ...[...waits, ...stops].map((text) => createLine(text, load.line)), ...rest];
+}
+
+/** The options that the `up` and the `load` of all these stories have, such as `rate=30/s`. */
+export function listCommonSettings(stories: readonly Story[]): readonly string[] {
+  const [first = [], ...others] = stories.map(({ up, load }) => [
+    ...listSettings(up, upCommand),
+    ...listSettings(load, loadCommand),
+  ]);
+  return first.filter((setting) => others.every((other) => other.includes(setting)));
+}
+
+function listSettings({ words }: CommandLine, command: Command): readonly string[] {
+  return Object.entries(parseWords(command, words.slice(1)).given)
+    .filter(([name]) => name !== 'background' && name !== 'heal')
+    .flatMap(([name, values]) => values.map((value) => `${name}=${value || 'on'}`));
 }
 
 /** The workload of a `load`, or `stop` or `ls`; null for another command. */
@@ -98,10 +143,10 @@ export function applySettings(story: Story, settings: Settings, dropped: readonl
     Object.entries(settings),
     ([name]) => `${Object.hasOwn(upCommand.options, name)}`,
   );
-  // A level of the story's clients would hide that of the cluster.
-  const hiding = ofUp.map(([name]) => name);
+  // `load --r` and `--w` would override those of `up`, so they are removed.
+  const overridden = ofUp.map(([name]) => name);
   const up = replaceOptions(story.up, upCommand, ofUp, dropped);
-  const load = replaceOptions(story.load, loadCommand, [...ofLoad, ['heal', 'on']], hiding);
+  const load = replaceOptions(story.load, loadCommand, [...ofLoad, ['heal', 'on']], overridden);
   const commands = story.commands.map((line) => (line === story.up ? up : line === story.load ? load : line));
   return { ...story, commands, up, load };
 }

@@ -39,7 +39,7 @@ function compare(rows: Record<string, object>, repeat = 3) {
     runs: [],
     ...row,
   }));
-  return { story, varied: ['sync'], fixed: {}, repeat, rows: filled, remarks: [] } as never;
+  return { story, varied: ['sync'], fixed: {}, common: [], repeat, rows: filled, remarks: [] } as never;
 }
 
 const never = {
@@ -62,7 +62,7 @@ test('a cell has the median and the range; columns that say the same of all runs
   ]);
   expect(sheet.notes).toEqual([
     expect.stringMatching(
-      /median of 3 runs.*No run lost an edit\. Each run had 1 failover\. No read was stale\. The nodes always converged/,
+      /medians of 3 runs.*No run lost an edit\. Each run had 1 failover\. No read was stale\. The nodes always converged/,
     ),
     'sync=all: Writes had failed for 13s when the story ended.',
     'sync=n9: n/a. There is no n9.',
@@ -96,6 +96,22 @@ test('what is not known is never 0, and is never folded away', () => {
   });
 });
 
+test('a table that is not complete claims nothing about the missing runs, and files hide no unknown run', () => {
+  const partial = compare({ a: { runs: [runWith(), runWith({ lostWrites: null })] }, b: {} });
+  expect(describeComparison(partial).notes[0]).toMatch(/^Not all runs were measured/);
+  expect(describeComparison(compare({ a: {} })).notes).toEqual([]);
+  expect(createDocument(partial)).toMatchObject({ rows: [{ lostWrites: null }, {}] });
+  expect(formatFiguresAsCsv(partial).split('\n')[1]).toMatch(/^a,2,,,,0,/);
+});
+
+test('a few operations before the fault give no latency', () => {
+  const few = { p50: 46, count: 3 };
+  expect(runWith({ beforeFault: { reads: few, writes: few } })).toMatchObject({
+    writeP50Ms: null,
+    readP50Ms: null,
+  });
+});
+
 test('one bad run shows: a stale read, some keys or a region down, an outage without an end', () => {
   const runs = [
     runWith({ staleReads: 1, failedOutsideGap: 20, reads: { ok: 50, refused: 80, unknown: 0 } }),
@@ -106,8 +122,8 @@ test('one bad run shows: a stale read, some keys or a region down, an outage wit
   expect(Object.fromEntries(columns.map(({ title, cells }) => [title, cells[0].text]))).toMatchObject({
     'stale reads': '0 % (0–<1)',
     downtime: '2.0 s (2.0–never)',
-    'failed writes': '30',
-    'failed reads': '30 (30–80)',
+    'failed writes': '30, 1 not known',
+    'failed reads': '80 (30–80), 1 not known',
     'worst region': '6.0 s (2.1–never)',
   });
 });

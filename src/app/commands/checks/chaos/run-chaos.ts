@@ -84,7 +84,7 @@ export async function runChaos(
   return { steps, loads, crashed, notRecovered };
 }
 
-/** Each workload lets other checkers apply. An open loop is made for measurements, and has those of `register`. */
+/** Each workload lets other checkers apply. `shop` is left out, because it adds none to those of `register`. */
 function chooseWorkloads({ spec, kind }: ClusterConnection): readonly string[] {
   const { shards } = spec;
   const operations = listLoadOperations(kind);
