@@ -75,7 +75,7 @@ function withSharedSearch(kind: ClusterConnection['kind']): ClusterConnection['k
     const found = underWay.getOrInsertComputed(key, () =>
       leader.find(cluster, search).finally(() => underWay.delete(key)),
     );
-    return within(found, Math.max(0, search.withinMs));
+    return within(found, search.withinMs);
   };
   return { ...kind, rules: { ...kind.rules, leader: { ...leader, find } } };
 }

@@ -85,8 +85,8 @@ function findOwnLoad({ file }: Lab, written: readonly CommandLine[]): CommandLin
   const advice = 'Write `load shop --background` without --for and --ops, or leave this line out.';
   if (findLoadAction(load) !== 'shop')
     throw mistake(file, load.line, `Only the workload \`shop\` gives all figures. ${advice}`);
-  const { given } = parseWords(loadCommand, load.words.slice(1));
-  if (!('background' in given) || 'for' in given || 'ops' in given)
+  const { options } = parseWords(loadCommand, load.words.slice(1)).input;
+  if (options['background'] !== true || options['for'] !== null || options['ops'] !== null)
     throw mistake(file, load.line, `The clients must run during the whole story. ${advice}`);
   return load;
 }
