@@ -9,7 +9,6 @@ import { shell, type Shell } from './replab.ts';
 interface Printed {
   story: { sentence: string };
   rows: (Record<'lostWrites' | 'downtimeMs', Spread> & Record<'runs' | 'failures', object[]>)[];
-  notes: string[];
 }
 
 function writeStory(text: string) {
@@ -120,13 +119,14 @@ describe('compare', () => {
   test('Ctrl-C prints the runs that have ended, and leaves nothing', { tags: 'full' }, async () => {
     const own = shell();
     const story = writeStory('up --nodes 1\nsleep 1s\n');
-    const running = own.start(['compare', story, '--repeat', '50', '--json']);
-    await until('the first run', () => running.seen.stderr.includes('1 of 50 runs'));
+    const running = own.start(['compare', story, '--repeat', '50']);
+    await until('the first run', () => /^[1-9]\d* of 50 runs/m.test(running.seen.stderr));
     running.child.kill('SIGINT');
     const { exit, stdout } = await running.ended;
-    const { rows, notes } = JSON.parse(stdout) as Printed;
-    expect([exit, rows[0].failures, notes.at(-1)]).toEqual([130, [], 'The comparison was interrupted.']);
-    expect(rows[0].lostWrites.max).toBe(0);
+    expect(stdout).toMatch(/^0 .* [1-9]\d*\/50$/m);
+    expect(stdout).toContain('The comparison was interrupted.');
+    expect(stdout).not.toContain('A run failed');
+    expect(exit).toBe(130);
     await expectNothingLeft(own);
   });
 });

@@ -88,7 +88,7 @@ async function prepare(context: Context, asked: CompareAsked): Promise<Compariso
     runs: [],
     failures: [],
   }));
-  const common = listCommonSettings(rows.filter(({ misfit }) => misfit === null).map((row) => row.story));
+  const common = listCommonSettings(rows.map((row) => row.story));
   return { story, varied: vary.map(({ title }) => title), fixed, common, repeat, rows, remarks: [] };
 }
 

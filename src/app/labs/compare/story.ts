@@ -70,8 +70,8 @@ export async function openStory(
   const load = ownLoad ?? createLine(defaultLoad, up.line);
   const commands = addEnding(lab, ownLoad === undefined ? written.toSpliced(1, 0, load) : written, load);
 
-  const listed = written.map(({ text }) => `\`${text}\``).join('; ');
-  return { lab, sentence: up.comment ?? `The story is ${listed}.`, commands, up, load };
+  const listed = written.filter((line) => line !== up && line !== load).map(({ text }) => `\`${text}\``);
+  return { lab, sentence: up.comment ?? `The story is ${listed.join('; ') || 'empty'}.`, commands, up, load };
 }
 
 /** Throws unless the script has one cluster, and at most one load, which gives all figures. */
