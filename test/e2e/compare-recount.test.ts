@@ -89,6 +89,10 @@ function startWriting(client: Client, nowMs: () => number) {
       const listNew = () => acknowledged.filter(({ beganMs }) => beganMs > sinceMs);
       await until(`${count} writes of the client`, () => listNew().length >= count);
     },
+    async awaitAttempts(count: number) {
+      const total = attempts.length + count;
+      await until(`${count} attempts of the client`, () => attempts.length >= total);
+    },
     async stop() {
       clearInterval(timer);
       await Promise.all(attempts);
@@ -137,8 +141,8 @@ async function playCrash({ ok, json }: Shell, open: (url: string) => Client, syn
   await writer.awaitWrites(30);
 
   await ok('isolate', 'n1');
-  // With a synchronous follower, n1 acknowledges nothing more, so there is nothing to wait for.
-  await (sync === '0' ? writer.awaitWrites(8) : new Promise((resolve) => setTimeout(resolve, 500)));
+  // With a synchronous follower, n1 acknowledges nothing more, so only the attempts can be counted.
+  await (sync === '0' ? writer.awaitWrites(8) : writer.awaitAttempts(8));
   await ok('kill', 'n1');
   await ok('heal');
 
@@ -196,8 +200,8 @@ test.for([
 
   // So the downtime begins between those two writes. The report rounds to 1 ms.
   const fromMs = load.zeroMs + report.downtime.fromMs;
-  expect(fromMs).toBeGreaterThan(Math.max(...listTimes(mustBeKept)) - 1);
-  expect(fromMs).toBeLessThan(Math.max(...listTimes(mayBeKept)) + 1);
+  expect(fromMs).toBeGreaterThan(Math.max(...listTimes(mustBeKept.filter(isOrder))) - 1);
+  expect(fromMs).toBeLessThan(Math.max(...listTimes(mayBeKept.filter(isOrder))) + 1);
 
   // Either side can see the end late, by its longest pause between writes and its slowest write.
   // The cluster address holds a connection until there is a leader, so the client's writes during the outage do not count.
@@ -210,6 +214,6 @@ test.for([
   const loadLost = load.acknowledged.filter((write) => !survives(write));
   const lostOrders = loadLost.filter(isOrder).length;
   expect(report).toMatchObject({ lostWrites: lostOrders, lostEdits: loadLost.length - lostOrders });
-  const loadGap = findLongestGap(listTimes(load.acknowledged.filter(survives)));
+  const loadGap = findLongestGap(listTimes(load.acknowledged.filter(isOrder).filter(survives)));
   expect(Math.abs(report.downtime.ms - loadGap.ms)).toBeLessThan(1);
 });

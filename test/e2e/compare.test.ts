@@ -57,6 +57,7 @@ describe('compare', () => {
     ['up\nload shop --for 2s\nkill n1\n', 'must run during the whole story'],
     ['up\nload shop --background --for 2s\nkill n1\n', 'must run during the whole story'],
     ['up\nload shop --background\nload stop\nkill n1\n', 'The clients have stopped'],
+    ['up\nkill n1\nload shop --background\n', 'The clients have not started yet'],
     ['up\ndown\nup\n', 'only one `up`'],
     ['up\nsleep soon\n', 'sleep'],
   ])('refuses the story %j', async ([text, reason]) => {

@@ -66,5 +66,5 @@ export function withoutCluster(text: string, cluster: string): string {
 
 /** Does the same as `withCommand` for a command line, or for several that pipes join. */
 export function typedAs(line: string, called: string): string {
-  return line.replaceAll(/(?<=^|\| |\$\(|`)replab /g, () => (called === '' ? '' : `${called} `));
+  return line.replaceAll(/(?<=^|\| |\$\(|`)replab (?! )/g, () => (called === '' ? '' : `${called} `));
 }

@@ -186,21 +186,25 @@ async function runOpenLoop(
   return skipped;
 }
 
-/** Runs the workload's next operation, and those that follow from its result, such as the write after the read of an edit. */
+/** Runs the workload's next operation, and if that is the read of an edit, also its write. */
 async function runNext(
   dependencies: LoadDependencies,
   slot: Slot,
   dueMs: number,
   onDone: OnDone,
-  planned: Planned = dependencies.workload.generator.next(slot.client),
 ): Promise<Recorded> {
+  const planned = dependencies.workload.generator.next(slot.client);
   const recorded = await runOperation(dependencies, slot, dueMs, planned);
   onDone(recorded);
 
   const { outcome, output } = recorded.operation;
   const following = outcome === 'ok' ? (planned.onAcknowledged?.(output) ?? null) : null;
   if (following === null) return recorded;
-  return await runNext(dependencies, slot, dependencies.nowMs(), onDone, following);
+
+  const edit = await runOperation(dependencies, slot, dependencies.nowMs(), following);
+  onDone({ ...edit, isEdit: true });
+  if (edit.operation.outcome === 'ok') following.onAcknowledged?.(edit.operation.output);
+  return edit;
 }
 
 async function runOperation(

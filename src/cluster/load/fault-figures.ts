@@ -37,7 +37,8 @@ export interface LoadOutcome {
 export function measureFaults({ plan, recorded, lostLines, events, startMs }: LoadOutcome): FaultFigures {
   // The clients end with the last operation that they begin. The wait for its timeout is no downtime.
   const endMs = recorded.reduce((latest, { operation }) => Math.max(latest, operation.startMs!), startMs);
-  const writes = recorded.filter(({ isRead }) => !isRead);
+  // An edit at a deposed leader can survive because a later edit has copied it, although the cluster was down.
+  const writes = recorded.filter(({ isRead, isEdit }) => !isRead && !isEdit);
   const survives = ({ outcome, line }: Operation): boolean => outcome === 'ok' && !lostLines.has(line);
   const measure = (some: readonly Recorded[]): WriteGap | null =>
     measureWriteGap(

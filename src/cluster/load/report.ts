@@ -21,6 +21,8 @@ export interface Recorded {
   readonly dueMs: number;
   readonly tookMs: number;
   readonly isRead: boolean;
+  /** The write of an edit, which stores what its client has just read. */
+  readonly isEdit?: true;
   /** The code of its error; null if it succeeded. */
   readonly code: string | null;
   /** The error of a request to a user's own node. `replab challenge` quotes it. */

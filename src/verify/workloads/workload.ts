@@ -44,7 +44,7 @@ export interface Planned {
   /** As invoked; null for reads. */
   readonly value: Value;
   readonly call: Call;
-  /** Gets the output of the operation if that is acknowledged. The client then sends the returned operation at once. */
+  /** Gets the output of the operation if that is acknowledged. The read of an edit returns its write, which the client sends at once. */
   onAcknowledged?(this: void, output: Value): Planned | null;
 }
 

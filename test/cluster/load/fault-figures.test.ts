@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { measureFaults } from '../../../src/cluster/load/fault-figures.ts';
 
-/** One write each 100 ms: `+` survives, `x` is acknowledged and lost, `?` times out. The regions take turns. */
+/** One write each 100 ms: `+` survives, `x` is acknowledged and lost, `?` times out, `e` is an edit. The regions take turns. */
 function measure(course: string, { regions, events = [] }: { regions?: string[]; events?: object[] } = {}) {
   const recorded = course.split('').map((sign, i) => ({
     client: i % (regions?.length ?? 1),
     isRead: false,
+    isEdit: sign === 'e',
     tookMs: 10 + i,
     operation: {
       line: i,
@@ -24,6 +25,7 @@ test.for([
   ['no fault', '++++', { ms: 100, recovered: true }],
   ['an outage', '++???++', { ms: 400, recovered: true }],
   ['lost writes do not end a gap', '++xx?++', { ms: 400, recovered: true }],
+  ['nor do edits', '++xex++', { ms: 400, recovered: true }],
   ['an outage from the start', '???++', { ms: 310, recovered: true }],
   ['an outage to the end, without the last timeout', '++????', { ms: 390, recovered: false }],
   ['only lost writes in the end', '++xxxx', { ms: 390, recovered: false }],

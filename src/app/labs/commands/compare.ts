@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand } from '../../cli/command.ts';
 import { files, wordFrom } from '../../cli/completes.ts';
@@ -14,7 +14,7 @@ import {
   withDefault,
 } from '../../cli/params.ts';
 import { isScriptName, ownLabs } from '../../commands/shared/lab-names.ts';
-import { misplacedSettings, parseFixed, parseVaried, settingCompletion } from '../compare/settings.ts';
+import { misplacedSettings, parseFixed, parseVaried, withSettingWords } from '../compare/settings.ts';
 
 /** The scripts in labs/stories/. */
 const stories = {
@@ -37,29 +37,28 @@ export const compareCommand = defineCommand({
     'A setting that an engine or a mode lacks gives `n/a`. Exit code 0: all other runs were measured. Otherwise the code is that of the worst run, as for `replab lab run`. `replab help trade-offs` has a table for each trade-off of replication.',
   ],
   args: {
-    story: withCompletion(
-      wordFrom(() => [
-        ...Object.entries(stories).map(([word, means]) => ({ word, means })),
-        ...readdirSync('.')
-          .filter(isScriptName)
-          .map((word) => ({ word, means: 'a script' })),
-      ]),
-      withDefault(
-        optional('STORY', `${Object.keys(stories).join(', ')}, or a script; the default is crash`),
-        'crash',
+    story: {
+      ...withCompletion(
+        wordFrom(() => [
+          ...Object.entries(stories).map(([word, means]) => ({ word, means })),
+          ...readdirSync('.')
+            .filter(isScriptName)
+            .map((word) => ({ word, means: 'a script' })),
+        ]),
+        withDefault(
+          optional('STORY', `${Object.keys(stories).join(', ')}, or a script; the default is crash`),
+          'crash',
+        ),
       ),
-    ),
+      spelling: (typed: string) =>
+        Object.hasOwn(stories, typed.toLowerCase()) && !existsSync(typed) ? typed.toLowerCase() : typed,
+    },
   },
   options: {
     vary: repeated(
-      withCompletion(
-        settingCompletion,
-        parsedOption('NAME=A,B', 'a setting, and its value for each row', parseVaried),
-      ),
+      withSettingWords(parsedOption('NAME=A,B', 'a setting, and its value for each row', parseVaried)),
     ),
-    set: repeated(
-      withCompletion(settingCompletion, parsedOption('NAME=VALUE', 'a setting for all rows', parseFixed)),
-    ),
+    set: repeated(withSettingWords(parsedOption('NAME=VALUE', 'a setting for all rows', parseFixed))),
     repeat: integerOr('the number of runs for each row', 1, 100, 3),
     jobs: integer(
       'N',

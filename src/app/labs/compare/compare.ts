@@ -15,6 +15,7 @@ import { fold, textWidth } from '../../../lib/fold.ts';
 import { plain } from '../../../lib/style.ts';
 import { explainInvalidLine } from '../../cli/check-line.ts';
 import { forCleanup, type Context, type DocumentResult } from '../../cli/command.ts';
+import type { LineFault } from '../parse/check-lines.ts';
 import { exitOf, worst } from '../verdict.ts';
 import { chooseJobs, meterContention } from './contention.ts';
 import { createDocument, describeComparison, type Comparison } from './describe.ts';
@@ -80,7 +81,9 @@ async function prepare(context: Context, asked: CompareAsked): Promise<Compariso
     checkOutput('compare', report, 'comparison');
   }
 
-  const story = await openStory(file, storyNames, (words) => explainInvalidLine(context.terminal.app, words));
+  const allSettings = [...set, ...vary.flatMap(({ choices }) => choices.map(({ settings }) => settings))];
+  const lineFault: LineFault = (words) => explainInvalidLine(context.terminal.app, words);
+  const story = await openStory(file, storyNames, lineFault, allSettings);
   const fixed = Object.fromEntries(set.flatMap(Object.entries));
   const rows = (await planRows(context, story, vary, fixed)).map((row): Row => ({
     ...row,

@@ -7,7 +7,7 @@
 import { policyWords } from '../../../cluster/client/session/read-policy.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import { wordFrom, wordsOfPlaceholder, type Completes } from '../../cli/completes.ts';
+import { wordFrom, wordsOfPlaceholder, type Candidate, type Completes } from '../../cli/completes.ts';
 import { UsageError } from '../../cli/params.ts';
 import { loadOptions } from '../../commands/checks/load-options.ts';
 import { upCommand } from '../../commands/clusters/up.ts';
@@ -47,12 +47,21 @@ const settingOptions: ReadonlyMap<string, Option<unknown>> = new Map(
   Object.entries({ ...loadOptions, ...upCommand.options }).filter(([name]) => !notSettings.has(name)),
 );
 
-export const settingCompletion: Completes = wordFrom(() =>
+const listSettingWords = (): readonly Candidate[] =>
   [...settingOptions].flatMap(([name, { summary, placeholder, completes }]) => [
     { word: `${name}=`, means: summary },
     ...listValues(name, placeholder, completes).map((word) => ({ word: `${name}=${word}` })),
-  ]),
-);
+  ]);
+
+/** Adds completion, and lets the user type names and known values in capitals. `up` and `load` respell the other values. */
+export function withSettingWords<T>(option: Option<T>): Option<T> {
+  const spelling = (typed: string): string => {
+    const lower = typed.toLowerCase();
+    const isKnown = listSettingWords().some(({ word }) => word === lower);
+    return isKnown ? lower : typed.replace(/^[^=]*/, (name) => name.toLowerCase());
+  };
+  return { ...option, completes: wordFrom(listSettingWords), spelling };
+}
 
 function listValues(
   name: string,

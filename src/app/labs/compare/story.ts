@@ -13,6 +13,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { breaksLinks } from '../../../faults/faults.ts';
+import { parseDuration } from '../../../lib/duration.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import type { Command } from '../../cli/command.ts';
@@ -43,11 +45,15 @@ const awaitRecovery = ['wait writes 12s', 'sleep 1s'];
 /** `load stop` starts the nodes again, and waits for them to converge. */
 const stopLoad = 'load stop --timeout 5m';
 
-/** Throws `usage` and `bad-lab`. */
+/** The commands that may come before the clients start. */
+const setUpCommands = ['up', 'sleep', 'wait', 'expect', 'put', 'sql', 'set', 'lag'];
+
+/** `allSettings`: each value of `--vary` and `--set`. Throws `usage` and `bad-lab`. */
 export async function openStory(
   file: string,
   names: readonly string[],
   lineFault: LineFault,
+  allSettings: readonly Settings[],
 ): Promise<Story> {
   if (!existsSync(file)) {
     const isOutput = /\.(csv|md)$/i.test(file);
@@ -68,7 +74,12 @@ export async function openStory(
   const up = written[0]!;
   const ownLoad = findOwnLoad(lab, written);
   const load = ownLoad ?? createLine(defaultLoad, up.line);
-  const commands = addEnding(lab, ownLoad === undefined ? written.toSpliced(1, 0, load) : written, load);
+  const commands = addEnding(
+    lab,
+    ownLoad === undefined ? written.toSpliced(1, 0, load) : written,
+    load,
+    findDetectionMs(up, allSettings),
+  );
 
   const listed = written.filter((line) => line !== up && line !== load).map(({ text }) => `\`${text}\``);
   return { lab, sentence: up.comment ?? `The story is ${listed.join('; ') || 'empty'}.`, commands, up, load };
@@ -81,6 +92,16 @@ function findOwnLoad({ file }: Lab, written: readonly CommandLine[]): CommandLin
   const second = secondUp ?? secondLoad;
   if (second !== undefined) throw mistake(file, second.line, `A story has only one \`${second.words[0]}\`.`);
   if (load === undefined) return load;
+
+  const early = written
+    .slice(0, written.indexOf(load))
+    .find(({ words }) => !setUpCommands.includes(words[0]!));
+  if (early !== undefined)
+    throw mistake(
+      file,
+      early.line,
+      'The clients have not started yet, so nothing would measure this line. Move it below `load`.',
+    );
 
   const advice = 'Write `load shop --background` without --for and --ops, or leave this line out.';
   if (findLoadAction(load) !== 'shop')
@@ -96,6 +117,7 @@ function addEnding(
   { file }: Lab,
   commands: readonly CommandLine[],
   load: CommandLine,
+  detectionMs: number,
 ): readonly CommandLine[] {
   const endAt = commands.findIndex((line) => findLoadAction(line) === 'stop' || line.words[0] === 'down');
   const [measured, rest] = endAt < 0 ? [commands, []] : [commands.slice(0, endAt), commands.slice(endAt)];
@@ -108,9 +130,25 @@ function addEnding(
     );
 
   const last = measured.findLast(({ words }) => words[0] !== 'sleep' && words[0] !== 'expect')!;
-  const waits = last.words[0] === 'wait' && last.words.includes('writes') ? [] : awaitRecovery;
+  const hasOwnWait = last.words[0] === 'wait' && last.words.includes('writes');
+  // A leader that is cut off still acknowledges writes, so no wait for writes would notice the failover that is to come.
+  const lastChange = measured.findLast(({ words }) => words[0] === 'heal' || breaksLinks(words.join(' ')));
+  const isCut = lastChange !== undefined && lastChange.words[0] !== 'heal';
+  const waits = isCut ? [`sleep ${detectionMs}ms`, ...awaitRecovery] : hasOwnWait ? [] : awaitRecovery;
   const stops = rest[0]?.words[0] === 'load' ? [] : [stopLoad];
   return [...measured, ...[...waits, ...stops].map((text) => createLine(text, load.line)), ...rest];
+}
+
+/** The time in which the nodes of every row notice a fault, and begin a failover. An election timer runs for up to twice its timeout. */
+function findDetectionMs(up: CommandLine, allSettings: readonly Settings[]): number {
+  const { fallback } = upCommand.options['election-timeout']!;
+  const ofStory = parseWords(upCommand, up.words.slice(1)).given['election-timeout'] ?? [];
+  const timeouts = [
+    fallback!,
+    ...ofStory,
+    ...allSettings.flatMap((settings) => settings['election-timeout'] ?? []),
+  ];
+  return 2 * Math.max(...timeouts.map((timeout) => parseDuration(timeout.toLowerCase()) ?? 0));
 }
 
 /** The options that the `up` and the `load` of all these stories have, such as `rate=30/s`. */
