@@ -75,5 +75,5 @@ test('a bad limit of `wait writes` is found before the script runs', async () =>
   save({ 'limit.replab': ['up', 'wait --timeout 5s writes', 'wait writes --save w 12'] });
   const { exit, stderr } = await shell().say(['lab', 'run', 'limit.replab']);
   expect(exit).toBe(3);
-  expect(stderr).toMatch(/limit\.replab:3 is not valid.*a duration such as/s);
+  expect(stderr).toMatch(/limit\.replab:3 is not valid.*a duration with its unit, such as/s);
 });
