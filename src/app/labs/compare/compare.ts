@@ -24,7 +24,8 @@ import { planRows } from './plan.ts';
 import { countRunsLeft, runStories, type Row } from './run-stories.ts';
 import { checkNames, type Settings, type Varied } from './settings.ts';
 import type { Sheet } from './sheet.ts';
-import { listCommonSettings, openStory } from './story.ts';
+import { listCommonSettings } from './story-options.ts';
+import { openStory } from './story.ts';
 
 export interface CompareAsked {
   /** The path of the story. */

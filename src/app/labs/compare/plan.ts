@@ -23,7 +23,8 @@ import type { StartValues } from '../../commands/clusters/up-options.ts';
 import { upCommand } from '../../commands/clusters/up.ts';
 import { pickModeOptions } from '../../commands/shared/mode-options.ts';
 import { multiply, type Choice, type Settings, type Varied } from './settings.ts';
-import { applySettings, type Story } from './story.ts';
+import { applySettings } from './story-options.ts';
+import type { Story } from './story.ts';
 
 export interface PlannedRow {
   /** Its value of each `--vary`. */

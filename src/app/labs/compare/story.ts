@@ -1,14 +1,13 @@
 /**
- * A *story* is a script that `compare` plays once for each setting. The setting goes into its `up` or its `load`, and the lines
- * that start the clients, await their recovery and stop them are added if the script has none. With `sync=1`:
+ * A *story* is a script that `compare` plays once for each setting. Its faults show only if clients run before, during and after
+ * them. So the lines that start the clients, await their recovery and stop them are added if the script has none:
  *
- *     up --sync 0        up --sync 1
- *                        load shop --background --rate 30/s --within 1s --heal
- *     kill n1       →    kill n1
- *     sleep 3s           sleep 3s
- *                        wait writes 12s
- *                        sleep 1s
- *                        load stop
+ *     up               up
+ *                      load shop --background --rate 30/s --within 1s
+ *     kill n1     →    kill n1
+ *                      wait writes 12s
+ *                      sleep 1s
+ *                      load stop
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -16,8 +15,6 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { breaksLinks } from '../../../faults/faults.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import { quoteWord } from '../../../lib/shell-words.ts';
-import type { Command } from '../../cli/command.ts';
 import { parseWords } from '../../cli/parse.ts';
 import { loadCommand } from '../../commands/checks/load.ts';
 import { upCommand } from '../../commands/clusters/up.ts';
@@ -25,7 +22,6 @@ import { openEach, openLab } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
 import { checkEach, type LineFault } from '../parse/check-lines.ts';
 import { mistake } from '../parse/mistake.ts';
-import { locateFiles } from '../run/lab-run.ts';
 import type { Settings } from './settings.ts';
 
 export interface Story {
@@ -151,21 +147,6 @@ function findDetectionMs(up: CommandLine, allSettings: readonly Settings[]): num
   return 2 * Math.max(...timeouts.map((timeout) => parseDuration(timeout.toLowerCase()) ?? 0));
 }
 
-/** The options that the `up` and the `load` of all these stories have, such as `rate=30/s`. */
-export function listCommonSettings(stories: readonly Story[]): readonly string[] {
-  const [first = [], ...others] = stories.map(({ up, load }) => [
-    ...listSettings(up, upCommand),
-    ...listSettings(load, loadCommand),
-  ]);
-  return first.filter((setting) => others.every((other) => other.includes(setting)));
-}
-
-function listSettings({ words }: CommandLine, command: Command): readonly string[] {
-  return Object.entries(parseWords(command, words.slice(1)).given)
-    .filter(([name]) => name !== 'background' && name !== 'heal')
-    .flatMap(([name, values]) => values.map((value) => `${name}=${value || 'on'}`));
-}
-
 /** The workload of a `load`, or `stop` or `ls`; null for another command. */
 function findLoadAction({ words }: CommandLine): string | null {
   return words[0] === 'load' ? String(parseWords(loadCommand, words.slice(1)).input.args['what']) : null;
@@ -173,56 +154,4 @@ function findLoadAction({ words }: CommandLine): string | null {
 
 function createLine(text: string, line: number): CommandLine {
   return { line, text, words: text.split(' '), negated: false, comment: null };
-}
-
-/** The story with these settings, and without the options `dropped` of its `up`. Throws `usage` for a value that does not parse. */
-export function applySettings(story: Story, settings: Settings, dropped: readonly string[] = []): Story {
-  const { true: ofUp = [], false: ofLoad = [] } = Object.groupBy(
-    Object.entries(settings),
-    ([name]) => `${Object.hasOwn(upCommand.options, name)}`,
-  );
-  // `load --r` and `--w` would override those of `up`, so they are removed.
-  const overridden = ofUp.map(([name]) => name);
-  const up = replaceOptions(story.up, upCommand, ofUp, dropped);
-  const load = replaceOptions(story.load, loadCommand, [...ofLoad, ['heal', 'on']], overridden);
-  const commands = story.commands.map((line) => (line === story.up ? up : line === story.load ? load : line));
-  return { ...story, commands, up, load };
-}
-
-function replaceOptions(
-  line: CommandLine,
-  command: Command,
-  settings: readonly (readonly [name: string, value: string])[],
-  dropped: readonly string[],
-): CommandLine {
-  const { given, globals, input } = parseWords(command, line.words.slice(1));
-  const isReplaced = (name: string): boolean =>
-    dropped.includes(name) || (settings.some(([set]) => set === name) && !command.options[name]?.repeats);
-  const kept = [
-    ...Object.entries(given),
-    ...Object.entries(globals).map(([name, value]) => [name, [value]] as const),
-  ]
-    .filter(([name]) => !isReplaced(name))
-    .flatMap(([name, values]) =>
-      values.flatMap((value) => (value === '' ? [`--${name}`] : [`--${name}`, value])),
-    );
-  const added = settings.flatMap(([name, value]) => formatSetting(command, name, value));
-
-  // The files of a setting are in the current folder, and those of a script beside it.
-  const args = Object.values(input.args).filter((arg) => typeof arg === 'string');
-  const [, ...located] = locateFiles([command.name, ...added], '.');
-  const words = [command.name, ...args, ...kept, ...located];
-  return {
-    ...line,
-    words: [command.name, ...parseWords(command, words.slice(1)).words],
-    text: words.map(quoteWord).join(' '),
-  };
-}
-
-/** A flag takes the values `on` and `off`. */
-function formatSetting({ options }: Command, name: string, value: string): readonly string[] {
-  if (options[name]!.placeholder !== null) return [`--${name}`, value];
-  if (value !== 'on' && value !== 'off')
-    throw usageError('compare', `${name} is ${JSON.stringify(value)}; expected on or off.`);
-  return value === 'on' ? [`--${name}`] : [];
 }
