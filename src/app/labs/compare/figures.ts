@@ -13,9 +13,7 @@ export const figureNames = [
   'failovers',
   'staleReadsPercent',
   'writeP50Ms',
-  'writeP99Ms',
   'readP50Ms',
-  'readP99Ms',
 ] as const;
 
 export type FigureName = (typeof figureNames)[number];
@@ -31,8 +29,6 @@ export interface RunFigures extends Readonly<Record<FigureName, number | null>> 
   readonly converged: boolean | null;
 }
 
-/** With fewer latencies, the 99th percentile is only the maximum. */
-const minForP99 = 100;
 /** The first operations of a load run on cold code. */
 const minForP50 = 10;
 
@@ -64,9 +60,7 @@ export function readFigures(report: LoadReport): RunFigures {
     failovers,
     staleReadsPercent: isStalenessKnown ? (100 * staleReads) / looks.stale! : null,
     writeP50Ms: writes.count < minForP50 ? null : writes.p50,
-    writeP99Ms: writes.count < minForP99 ? null : writes.p99,
     readP50Ms: reads.count < minForP50 ? null : reads.p50,
-    readP99Ms: reads.count < minForP99 ? null : reads.p99,
     converged,
   };
 }

@@ -9,7 +9,7 @@ import {
 import { plain } from '../../../../src/lib/style.ts';
 
 function runWith(changes = {}) {
-  const latency = { p50: 22.4, p99: 30, count: 50 };
+  const latency = { p50: 22.4, count: 50 };
   return readFigures({
     writes: { ok: 100, refused: 10, unknown: 20 },
     reads: { ok: 100, refused: 0, unknown: 30 },
@@ -131,7 +131,7 @@ test('one bad run shows: a stale read, some keys or a region down, an outage wit
 test('JSON, CSV and Markdown have the same figures', () => {
   expect(createDocument(syncs)).toMatchObject({
     rows: [
-      { lostWrites: { median: 16, min: 15, max: 17 }, writeP99Ms: null },
+      { lostWrites: { median: 16, min: 15, max: 17 }, writeP50Ms: { median: 22.4 } },
       { downtimeMs: { median: 'never' } },
       { notApplicable: 'There is no n9.', lostWrites: null },
     ],
