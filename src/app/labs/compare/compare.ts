@@ -117,7 +117,8 @@ async function runUntilInterrupted(
     const done = rows.reduce((sum, { runs, failures }) => sum + runs.length + failures.length, 0);
     // The runs that are under way count as half done.
     const underWay = Math.min(jobs - 1, left) / 2;
-    const leftS = Math.ceil((((performance.now() - beganMs) / (done + underWay)) * (left - underWay)) / 1000);
+    const msPerRun = (performance.now() - beganMs) / (done + underWay);
+    const leftS = Math.ceil((msPerRun * (left - underWay)) / 1000);
     const estimate = done > 0 && left > 0 ? `, about ${formatDuration(leftS * 1000)} left` : '';
     const sheet = describeComparison(comparison);
     const width = process.stderr.columns || undefined;

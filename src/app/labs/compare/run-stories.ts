@@ -12,7 +12,7 @@ import type { Context } from '../../cli/command.ts';
 import type { CommandEnding } from '../../cli/obstacle.ts';
 import type { CommandLine } from '../lab.ts';
 import { LabRun, type LabStep } from '../run/lab-run.ts';
-import { errorStep } from '../run/other-steps.ts';
+import { errorStep, noStep } from '../run/other-steps.ts';
 import { isThin } from '../run/step-output.ts';
 import type { LabVerdict } from '../verdict.ts';
 import { blockedForGood, findLastWait, watchForBlock } from './blocked-for-good.ts';
@@ -105,17 +105,19 @@ async function playStory(
     return line === findLastWait(commands) ? waitForWrites(line) : run.command(line);
   };
 
-  const steps: LabStep[] = [];
-  try {
+  const playAll = async (): Promise<readonly LabStep[]> => {
+    const steps: LabStep[] = [];
     for (const line of commands) {
       steps.push(await play(line));
       if (steps.at(-1)!.verdict !== 'passed') return steps;
     }
     return [...steps, ...(await run.missedFaults())];
-  } finally {
-    const { left } = await run.close(false);
-    if (left !== null) context.warn(left);
-  }
+  };
+
+  const steps = await playAll().catch((error: unknown) => [errorStep(error)]);
+  const { left } = await run.close(false);
+  // A cluster that is still up is a failure, as in a lab. It would also disturb the runs that follow.
+  return left === null ? steps : [{ ...noStep, text: 'down', verdict: 'broken', said: left }, ...steps];
 }
 
 function recordRun(row: Row, steps: readonly LabStep[], seed: number): void {
