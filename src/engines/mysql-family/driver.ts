@@ -37,7 +37,7 @@ import { countSyncFollowers } from '../../replication/single-leader/servers/opti
 
 type Effect = OrRefused<{ readonly result: Result }>;
 
-const errors = { duplicateKey: 1062, deadlock: 1213, duringCommit: 1180 };
+const errors = { nullValue: 1048, duplicateKey: 1062, deadlock: 1213, duringCommit: 1180 };
 /** 1290 says that some option prevents the statement, so only its message tells that the server is read-only. */
 const readOnlyErrors: ReadonlySet<number> = new Set([1290, 1836]);
 const maxAttempts = 20;
@@ -198,6 +198,16 @@ export abstract class FamilyDriver implements Driver {
 
 async function commitKeys(op: KeyWriteOp, write: WatchedWrite): Promise<Effect> {
   const plan = await planMysqlWrite(op, async (sql) => (await write.ask(sql))[0]!.rows);
-  if (plan.ok) await write.commit(plan.statements);
-  return plan;
+  try {
+    if (plan.ok) await write.commit(plan.statements);
+    return plan;
+  } catch (error) {
+    // A write of keys assigns NULL only to fail on a collision with another key: see `updateSameKey` in keys.ts.
+    if (!(error instanceof MysqlError) || error.errno !== errors.nullValue) throw error;
+    return {
+      ok: false,
+      code: 'sql-error',
+      detail: 'the write collides with another key in a unique index of replab_kv',
+    };
+  }
 }

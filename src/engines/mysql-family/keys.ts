@@ -17,6 +17,12 @@ import { mysqlKeyTable, maxMysqlKeyChars } from './tables.ts';
 
 const selectPairs = `SELECT \`key\`, value FROM ${mysqlKeyTable}`;
 
+/**
+ * ON DUPLICATE KEY also fires for a unique index that a user has added, and would then overwrite the value of another key.
+ * NULL is not allowed in the column, so the statement fails instead, under every `sql_mode`.
+ */
+const updateSameKey = ' ON DUPLICATE KEY UPDATE value = IF(`key` = VALUES(`key`), VALUES(value), NULL)';
+
 function selectKeys(keys: readonly string[]): string {
   return `${selectPairs} WHERE \`key\` IN (${keys.map((key) => quoteMysqlText(key)).join(', ') || 'NULL'})`;
 }
@@ -74,7 +80,7 @@ export async function planMysqlWrite(
   );
   const plan = planWrite(op, (key) => found.get(key) ?? null);
   if (!plan.ok) return plan;
-  const orUpdate = isNew ? '' : ' ON DUPLICATE KEY UPDATE value = VALUES(value)';
+  const orUpdate = isNew ? '' : updateSameKey;
   const statements = plan.assignments.map(({ key, value }) =>
     value === null
       ? `DELETE FROM ${mysqlKeyTable} WHERE \`key\` = ${quoteMysqlText(key)}`

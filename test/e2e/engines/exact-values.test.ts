@@ -66,6 +66,18 @@ await describeEngines('awkward values on', (engine) => {
     expect(JSON.stringify(await runDiff())).toContain('"kind":"(error value)"');
   });
 
+  test('a `put` that collides in a unique index changes no key', async () => {
+    const replab = await cluster('--engine', engine, '--nodes', '1');
+    await runAt(replab, 'n1', 'CREATE UNIQUE INDEX start ON replab_kv (value(3))');
+    await replab.ok('put', 'a', 'abc');
+    await replab.ok('put', 'a', 'abc1');
+
+    const { exit, stderr } = await replab.say(['put', 'b', 'abc2']);
+    expect(exit).toBe(8);
+    expect(stderr).toContain('collides with another key');
+    expect(await runAt(replab, 'n1', 'SELECT * FROM replab_kv')).toEqual([['a', 'abc1']]);
+  });
+
   test('`node add` keeps the text of a latin1 server', async () => {
     const settings = [
       'character_set_server=latin1',
