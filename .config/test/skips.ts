@@ -15,8 +15,8 @@ interface ExpectedSkip {
 const expectedSkips: readonly ExpectedSkip[] = [
   // This test is for database servers with the setting `sync`.
   { title: /conformance\.test\.ts > on (replab|etcd) > an old leader that leads again/ },
-  // This test is for the drivers of database servers.
-  { title: /conformance\.test\.ts > on replab > a put and a get take one round trip each/ },
+  // These tests are for the drivers of database servers.
+  { title: /conformance\.test\.ts > on replab > (a put and a get take one round trip|a slow login goes on)/ },
   // It needs root, and would stop .ci/run after `npm test` for all other users.
   { title: /chunks\.test\.ts > .*ignores the file of another user/ },
   // The first needs a default PostgreSQL of 15 or newer, and the second one older than 16.

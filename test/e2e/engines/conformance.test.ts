@@ -8,6 +8,7 @@ import { shell, type Shell } from '../replab.ts';
 import { expectCleanDown, expectPauseAndKill, expectVerifiedStart } from './every-mode.ts';
 import { isEngineInstalled } from './installed.ts';
 import { expectOneRoundTrip } from './round-trips.ts';
+import { expectOneSlowLogin } from './slow-login.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 import { openCluster } from '../../../src/modes/open-cluster.ts';
 
@@ -227,6 +228,9 @@ for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
     test('del, diff, lost and log read a healthy cluster', () => expectLooksAtData(own));
     test.runIf(engine.database !== null)('a put and a get take one round trip each', () =>
       expectOneRoundTrip(own, engine.database!),
+    );
+    test.runIf(engine.database !== null)('a slow login goes on for the next request', () =>
+      expectOneSlowLogin(own),
     );
     test('faults hit the traffic between servers and count it, or are refused', () =>
       expectFaultsToCount(own, engine));

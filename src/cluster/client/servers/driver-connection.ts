@@ -23,13 +23,21 @@ import { guardAttached } from '../../servers/attached/guard.ts';
 import type { LogPoint } from '../../../replication/log/log-point.ts';
 import { zeroPosition, type Position } from '../../../replication/log/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
-import { pollUntil } from '../../os/poll.ts';
+import { pollUntil, within } from '../../os/poll.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
 
 /** The pause between two looks at the log of a lagging replica. */
 const pollMs = 10;
 /** A server ends a statement this long after its client gave up, so that the client reports its own timeout. */
 const sqlGraceMs = 200;
+/** A login of this age may hang on a dead connection, so the next request begins a new one. */
+const staleLoginMs = 10_000;
+
+interface Login {
+  readonly driver: Promise<Driver>;
+  readonly beganMs: number;
+  readonly aborter: AbortController;
+}
 
 export class DriverConnection implements NodeConnection {
   readonly #engine: ServerEngine;
@@ -38,6 +46,8 @@ export class DriverConnection implements NodeConnection {
   /** Aborts when the connection has ended. It sends nothing after that. */
   readonly #ended = new AbortController();
   #driver: Driver | null = null;
+  /** The login that is under way. */
+  #login: Login | null = null;
   /** A driver does one thing at a time, so operations wait for their turn. */
   readonly #turns = new SerialQueue();
 
@@ -61,6 +71,7 @@ export class DriverConnection implements NodeConnection {
 
   close(): void {
     this.#ended.abort();
+    this.#login?.aborter.abort();
     this.#driver?.close();
     this.#driver = null;
   }
@@ -81,7 +92,8 @@ export class DriverConnection implements NodeConnection {
     let isSent = false;
     let outcome: DriverOutcome;
     try {
-      const driver = await this.#connect(AbortSignal.any([timeUp.signal, this.#ended.signal]));
+      const driver = await this.#connect(deadline);
+      if (driver === null || timeUp.signal.aborted) return { type: 'late' };
       const refusal = await this.#awaitCatchUp(driver, snapshot, parts, deadline);
       if (refusal !== null) return answerWith(refusal);
       timeUp.signal.throwIfAborted();
@@ -107,7 +119,7 @@ export class DriverConnection implements NodeConnection {
   /** Applies the table at the top of this file. An error of replab itself, before the operation was sent, is thrown. */
   #handleFailure(error: unknown, isSent: boolean, isTimeUp: boolean): Exchange {
     if (error instanceof ReplabError && !isSent) throw error;
-    // Only the login or a look at the log got no answer. That has changed nothing, so the next request may connect again.
+    // Only a look at the log got no answer. That has changed nothing, so the next request may connect again.
     if (isTimeUp && !isSent) return { type: 'late' };
 
     this.close();
@@ -118,15 +130,35 @@ export class DriverConnection implements NodeConnection {
     return { type, detail: serverError, serverError };
   }
 
-  async #connect(signal: AbortSignal): Promise<Driver> {
+  /**
+   * Null: the login has not ended by the deadline. It goes on, for the next request. If each request began its own, many
+   * clients would keep a busy server so busy that no login ends in time (a connection storm).
+   */
+  async #connect(deadline: number): Promise<Driver | null> {
     if (this.#driver?.isOpen() === true) return this.#driver;
+    this.#ended.signal.throwIfAborted();
     this.#driver?.close();
     this.#driver = null;
-    const driver = await openDriverAt(this.#engine, this.#cluster, this.#target, signal);
-    if (signal.aborted) driver.close();
-    signal.throwIfAborted();
-    this.#driver = driver;
-    return driver;
+
+    if (this.#login === null || performance.now() - this.#login.beganMs > staleLoginMs) {
+      this.#login?.aborter.abort();
+      const aborter = new AbortController();
+      this.#login = { driver: this.#logIn(aborter), beganMs: performance.now(), aborter };
+    }
+    return await within(this.#login.driver, deadline - performance.now());
+  }
+
+  async #logIn(aborter: AbortController): Promise<Driver> {
+    const { signal } = aborter;
+    try {
+      const driver = await openDriverAt(this.#engine, this.#cluster, this.#target, signal);
+      if (signal.aborted) driver.close();
+      signal.throwIfAborted();
+      this.#driver = driver;
+      return driver;
+    } finally {
+      if (this.#login?.aborter === aborter) this.#login = null;
+    }
   }
 
   /**
