@@ -67,7 +67,8 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
   const isHealed = heal === true && !options.interrupted.aborted;
   if (isHealed) await healAll(cluster).catch(catchUnread);
   let isRepaired = repair === true && (await repairAll());
-  const didNotConverge = isHealed && !(await awaitConvergence(cluster, settleMs, mustEnd));
+  const convergedByItself = isHealed ? await awaitConvergence(cluster, settleMs, mustEnd) : null;
+  const didNotConverge = isHealed && convergedByItself !== true;
   // Which of their values survive shows only once the replicas have been compared.
   if (didNotConverge && !isRepaired) isRepaired = await repairAll();
 
@@ -100,7 +101,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     isComplete: operations.length > 0 && (cluster.kind.rules.hasCommonLog || didAllNodesAnswer),
     converged:
       didNotConverge && !mustEnd()
-        ? false
+        ? convergedByItself
         : judgeConvergence(operations, nodes.length === settled.nodes.length),
     doubt: doubt ?? (knowsNothing ? explainNoneRead(settled) : null),
   };

@@ -18,23 +18,31 @@ export async function healAll(cluster: ClusterConnection, options?: { signal: Ab
     await cluster.request('node', { action, nodes: nodes.map(({ id }) => id) }, options);
 }
 
-/** Whether all nodes come to have the same data within `withinMs`. The wait ends early if only a `repair` could achieve that. */
+/**
+ * Whether all nodes come to have the same data within `withinMs`. The wait ends early if only a `repair` could achieve that.
+ * Null: a node is not back yet, as while a server is rebuilt from a dump, so its data are not known.
+ */
 export async function awaitConvergence(
   cluster: ClusterConnection,
   withinMs: number,
   mustEnd: () => boolean,
-): Promise<boolean> {
+): Promise<boolean | null> {
   const arrivedMs = performance.now() + inFlightMs + longestRoundTripMs(cluster.spec.regions);
   const needsManualRepair = (snapshot: Snapshot): boolean =>
     performance.now() > arrivedMs &&
     snapshot.options['anti-entropy'] === 'off' &&
-    snapshot.nodes.every(({ role }) => role !== null) &&
+    areAllBack(snapshot) &&
     cluster.kind.rules.needsRepair?.(snapshot) === true;
   const findMissing = (snapshot: Snapshot): string | null =>
     isConverged(snapshot) || needsManualRepair(snapshot) || mustEnd() ? null : 'the nodes differ';
-  return isConverged((await waitFor(cluster.freshSnapshot, findMissing, withinMs)).snapshot);
+  const { snapshot } = await waitFor(cluster.freshSnapshot, findMissing, withinMs);
+  return areAllBack(snapshot) ? isConverged(snapshot) : null;
 }
 
-function isConverged({ nodes, health }: Snapshot): boolean {
-  return nodes.every(({ role }) => role !== null) && health.shards.every(({ difference }) => !difference);
+function areAllBack({ nodes }: Snapshot): boolean {
+  return nodes.every(({ role }) => role !== null);
+}
+
+function isConverged(snapshot: Snapshot): boolean {
+  return areAllBack(snapshot) && snapshot.health.shards.every(({ difference }) => !difference);
 }
