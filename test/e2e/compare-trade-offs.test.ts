@@ -4,10 +4,13 @@ import { findSample } from '../house/samples.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 
-/** Returns for each figure its values in the order of the rows. A timeout of 5 s keeps a busy machine from failing writes. */
+/**
+ * Returns for each figure its values in the order of the rows. The longer limits keep a busy machine from failing writes, and
+ * give it time to rebuild a server.
+ */
 async function measure(sample: string) {
   const words = /^\$ replab (.*)/.exec(sample)[1].split(' ');
-  const more = ['--set', 'within=5s', '--repeat', '1', '--jobs', '1', '--json'];
+  const more = ['--set', 'within=5s', '--set', 'settle=2m', '--repeat', '1', '--jobs', '1', '--json'];
   const { exit, stdout } = await shell().run([...words, ...more]);
   expect(exit, stdout).toBe(0);
   const { rows } = JSON.parse(stdout) as { rows: { runs: Record<string, number>[] }[] };
@@ -78,8 +81,12 @@ describe('the trade-offs of the manual', { tags: 'full' }, () => {
 
   test.runIf(areInstalled.every(Boolean))('five engines', async () => {
     expect(await measure(findSample('docs/trade-offs.md', '--vary engine='))).toMatchObject({
-      lostWrites: [0, 0, 0, 0, 0],
+      lostWrites: [0, 0, anything, 0, 0],
       converged: [true, true, true, true, true],
     });
+
+    // A busy machine can stretch the cut beyond MySQL's `--sync-timeout`, so only `block` is certain to lose nothing.
+    const blocking = '$ replab compare --set sync=majority --set engine=mysql --vary on-sync-lost=block';
+    expect(await measure(blocking)).toMatchObject({ lostWrites: [0] });
   });
 });
