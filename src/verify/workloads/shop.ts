@@ -38,7 +38,10 @@ class Shop implements Generator {
   readonly #setup: WorkloadSetup;
   readonly #keys: string[] = [];
   readonly #recent: string[] = [];
-  /** The carts that nobody edits now. The next edit of a cart is usually made by another group. */
+  /**
+   * The carts that nobody edits now. An edit takes the one that was edited last, usually by another group. If the carts took
+   * turns, three carts and three groups would never conflict.
+   */
   readonly #freeCarts: string[] = [];
   /** By group: the number of its operations so far. */
   readonly #steps = new Map<number, number>();
@@ -79,7 +82,7 @@ class Shop implements Generator {
   }
 
   #editCart(): Planned {
-    const key = this.#freeCarts.shift() ?? this.#addKey('c');
+    const key = this.#freeCarts.pop() ?? this.#addKey('c');
     return { ...planRead(key), onAcknowledged: (cart) => this.#addItem(key, cart) };
   }
 

@@ -3,6 +3,7 @@ import { findAnomalies } from '../../../src/cluster/load/anomalies.ts';
 import { claimsOf } from '../../../src/cluster/load/claims.ts';
 import { createRng } from '../../../src/lib/rng.ts';
 import { shop } from '../../../src/verify/workloads/shop.ts';
+import type { Planned } from '../../../src/verify/workloads/workload.ts';
 
 /** Operations one after another: `['write', 'o1', '1']`, and `['final', 'o1', value, node]`. */
 function count(steps: readonly (readonly unknown[])[], isComplete = true) {
@@ -82,4 +83,22 @@ test('each group writes at every second step, and a cart has one user at a time'
   expect(write.value).toBe('i7 i8 i1');
   write.onAcknowledged(write.value);
   expect([0, 0].map((client) => generator.next(client).key)).toContain(write.key);
+});
+
+test('after a stall has added carts, the groups edit one cart again, so their edits can conflict', () => {
+  const generator = shop.create({
+    prefix: 'l1',
+    keys: 1,
+    clients: 3,
+    groups: 3,
+    reads: 1,
+    rng: createRng(1),
+  });
+  const finish = (edit: Planned) => {
+    edit.onAcknowledged(null).onAcknowledged(null);
+    return edit.key;
+  };
+  const stalled = [0, 1, 2].map((client) => generator.next(client)).map(finish);
+  expect(new Set(stalled).size).toBe(3);
+  expect(new Set([0, 1, 2].map((client) => finish(generator.next(client)))).size).toBe(1);
 });
