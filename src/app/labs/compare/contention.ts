@@ -34,7 +34,7 @@ export function meterContention(): () => readonly string[] {
     ];
     if (signs.length === 0) return [];
     return [
-      `This machine was overloaded: ${signs.join(', and ')}. Latency and downtime are probably too high. End other work, or lower \`--jobs\`.`,
+      `This machine was overloaded: ${signs.join(', and ')}. Latency and downtime are probably too high, and the other figures unreliable. End other work, or lower \`--jobs\`.`,
     ];
   };
 }
