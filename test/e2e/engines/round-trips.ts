@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { connect, createServer, type AddressInfo } from 'node:net';
 import { expect } from 'vitest';
 import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
 import type { ServerEngine } from '../../../src/cluster/servers/server-engine.ts';
@@ -11,6 +9,7 @@ import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { atEnd } from '../../support/until.ts';
 import type { Shell } from '../replab.ts';
 import { locateOnlyCluster } from './postgres-access.ts';
+import { openRelay } from './relay.ts';
 
 /** Opens a driver through a TCP relay. A round trip begins whenever the driver sends after the server has sent. */
 async function openCounted(own: Shell, engine: ServerEngine, role: string, user = engine.login.user) {
@@ -19,25 +18,18 @@ async function openCounted(own: Shell, engine: ServerEngine, role: string, user 
   const endpoint = buildEndpoint(engine, record, nodes.find((node) => node.role === role)!.address.client!);
   let roundTrips = 0;
   let hasServerSent = true;
-  const relay = createServer((client) => {
-    const server = connect(endpoint.port, endpoint.host);
+  const port = await openRelay(endpoint.port, (client, server) => {
     client.on('data', () => {
       if (hasServerSent) roundTrips += 1;
       hasServerSent = false;
     });
     server.on('data', () => (hasServerSent = true));
-    client.on('error', () => server.destroy()).pipe(server);
-    server.on('error', () => client.destroy()).pipe(client);
-  }).listen(0, endpoint.host);
-  await once(relay, 'listening');
+    client.pipe(server);
+  });
 
-  const { port } = relay.address() as AddressInfo;
   const open = await engine.loadDriver();
   const driver = await open({ ...endpoint, port, user }, AbortSignal.timeout(longLimitMs));
-  atEnd(() => {
-    driver.close();
-    relay.close();
-  });
+  atEnd(() => driver.close());
   const members = nodes.map(({ id }) => id);
   return async (op: Op, sync = 'none') => {
     roundTrips = 0;
