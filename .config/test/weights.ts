@@ -18,7 +18,7 @@ export const maxFilesAtOnce: number = Math.max(1, Math.floor(cores / lightest));
 const weights: readonly (readonly [weight: number, globs: readonly string[]])[] = [
   // These run alone, because their results depend on latencies below 100 ms. Keep the list short.
   [Infinity, ['e2e/challenge/*', 'e2e/own-labs/latency']],
-  // This one holds measured figures against the theory, and `compare` itself disowns those of an overloaded machine.
+  // This one holds measured figures against the theory, and `compare` itself calls those of an overloaded machine unreliable.
   [Infinity, ['e2e/compare-trade-offs']],
   // These run several clusters at once, or CouchDB, whose nodes are slow to start and busy when idle.
   [
